@@ -12,9 +12,9 @@
     @if(!model.refusal().isEmpty())
         <p class="refusal" role="alert">${model.refusal()}</p>
     @endif
-    <form class="form" method="post" action="/accounts/${name}/access">
+    <form class="form" method="post" action="/accounts/${name}/access" autocomplete="off">
         @template.part.form(csrf = model.csrf())
-        <input type="hidden" name="version" value="${model.account().editVersion()}">
+        <input type="hidden" name="shown_values" value="${model.shown()}">
         @template.part.access(access = model.access(), choices = model.choices())
         <button class="button primary" type="submit" disabled="${model.isLastManager()}">Save</button>
     </form>

@@ -10,7 +10,6 @@
     <p data-testid="obstacle">${model.obstacle()}</p>
     @else
     <form class="form" method="post">
-        <input type="hidden" name="namespace_id" value="${model.namespaceId()}">
         @template.part.form(csrf = model.csrf())
         <input type="hidden" name="version" value="${form.version()}">
         @for(var field : form.fields())

@@ -29,7 +29,13 @@
     @else
     @template.part.action(href = "/namespaces/" + model.namespace() + "/remove-nodes?node=" + model.id(), name = "Remove…", isAllowed = model.mayRemove(), namespace = model.namespace(), role = model.enrollment().isPresent() ? "administrator" : "operator")
     @endif
-    @if(model.mayAdminister() && !model.row().get().isRevoked())<a class="button" id="revoke" href="/namespaces/${model.namespace()}/revoke-nodes?node=${model.id()}">Revoke…</a>@endif
+    @if(model.mayAdminister() && !model.row().get().isRevoked())
+    @if(model.hasKnownCredentials())
+    <a class="button" id="revoke" href="/namespaces/${model.namespace()}/revoke-nodes?node=${model.id()}">Revoke…</a>
+    @else
+    <a class="button" id="block-serial" href="/certificates/block?member=${model.namespace()}/node/${model.id()}">Block a certificate…</a>
+    @endif
+    @endif
 </div>
 @endif
 </div>

@@ -18,7 +18,7 @@
     <summary class="button">Change settings</summary>
     <form class="form" method="post" action="/teams/${team.name()}">
         @template.part.form(csrf = model.form().csrf())
-        <input type="hidden" name="version" value="${team.id()}">
+        <input type="hidden" name="shown_values" value="${model.shown()}">
         @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = model.form().maximum(), hint = "A team that already has more namespaces keeps them.", isRequired = true)
         <button class="button primary" type="submit">Save settings</button>
         <p class="small">A team can be deleted when it has no namespaces, and <code>oidc-roles</code> does not name it.</p>

@@ -7,6 +7,7 @@
 <section class="card narrow action">
     <h1 class="wrap">@if(model.isDone())Revoked the API token ${token.qualifiedName()}@else Revoke the API token ${token.qualifiedName()}?@endif</h1>
     @if(!model.isDone())<p>${ActionWarnings.OF_REVOKING_AN_API_TOKEN}</p>@endif
+    @if(!model.isDone() && outcome.signedOutUser() != null)<p class="wrap">${ActionWarnings.ofSigningOut(outcome.signedOutUser())}</p>@endif
     @if(!outcome.revoked().isEmpty())
     <div data-testid="revoked">
         <h2>@if(model.isDone())Revoked with it@else Will be revoked with it@endif</h2>

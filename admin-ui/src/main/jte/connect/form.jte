@@ -1,3 +1,4 @@
+@import io.rollcall.server.admin.web.Subjects
 @import io.rollcall.server.admin.jointoken.connect.TokenFormModel
 @import io.rollcall.server.admin.web.EnrollmentLinks
 @param TokenFormModel model
@@ -13,6 +14,9 @@
         <p>A join token lets a node get its own credentials when it starts. @if(model.isExperiment())By default, the token lasts for 24 hours and a thousand starts, each of which is a new node.@else By default, the token enrolls one node under the next free ID, and expires in an hour.@endif</p>
         <div class="form create-token">
             <input type="hidden" name="namespace" value="${name}" form="create-token" data-mirrors="connect-namespace">
+            <%-- A refresh must not bind the preserved options to a later namespace of this name. --%>
+            <input type="hidden" name="subject" id="subject-${name}" form="create-token" hx-preserve="true"
+                   value="${Subjects.ofNamespace(name, model.namespace().id())}">
             <details class="options" id="token-options-${model.policy().wireName()}" open="${!model.hasSuggestedFields()}" hx-preserve="true">
                 <summary id="token-options-summary">Options</summary>
                 <div class="form">

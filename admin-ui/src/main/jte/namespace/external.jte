@@ -13,7 +13,7 @@
         @template.part.form(csrf = model.csrf())
         @template.part.field(name = "name", label = "Name", value = model.name(), isRequired = true,
                 hint = "Lowercase letters, digits and hyphens, such as orders-raft")
-        @template.namespace.trustfields(form = model.trust())
+        @template.namespace.trustfields(form = model.trust(), refusal = model.settings().refusal())
         @template.namespace.initial(form = model.settings())
         <button class="button primary" type="submit">Create namespace</button>
     </form>

@@ -4,15 +4,11 @@
 <section class="card narrow trust">
     <h1>Change what ${model.name()} trusts</h1>
     @if(!model.refusal().isEmpty())<p class="refusal wrap" role="alert">${model.refusal()}</p>@endif
-    <form class="form" method="post">
+    <form class="form" method="post" autocomplete="off">
         @template.part.form(csrf = model.csrf())
-        <input type="hidden" name="version" value="${model.version()}">
-        @if(model.asksForForce())
-        @template.part.field(name = "force-replace", label = "force-replace", value = "",
-                hint = "To apply this update anyway, enter the ID from the message above.")
-        @endif
+        <input type="hidden" name="shown_values" value="${model.shown()}">
         <p class="muted">A pasted file replaces the stored one as a whole. The other files stay.</p>
-        @template.namespace.trustfields(form = model.trust())
+        @template.namespace.trustfields(form = model.trust(), refusal = model.refusal())
         <button class="button primary" type="submit">Save trust</button>
     </form>
     <p><a href="/namespaces/${model.name()}/settings">Cancel</a></p>

@@ -9,10 +9,10 @@
     @else
     <p data-testid="obstacle">${model.obstacle()}</p>
     @endif
-    <form class="form" method="post">
+    <form class="form" method="post" autocomplete="off">
         @template.part.form(csrf = model.csrf())
-        <input type="hidden" name="version" value="${model.version()}">
-        @template.namespace.policy(form = form, isNew = false)
+        <input type="hidden" name="shown_values" value="${model.shown()}">
+        @template.namespace.policy(form = form, isNew = false, diskWarning = model.diskWarning())
         @template.namespace.fields(form = form)
         @if(form.keys().stream().anyMatch(form.editable()))<p class="save"><button class="button primary" type="submit">Save settings</button></p>@endif
     </form>

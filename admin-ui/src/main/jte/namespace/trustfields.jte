@@ -1,5 +1,10 @@
 @import io.rollcall.server.admin.namespace.TrustForm
 @param TrustForm form
+@param String refusal
+@if(TrustForm.asksForForce(refusal))
+@template.part.field(name = "force-replace", label = "force-replace", value = "",
+        hint = "To save this trust anyway, enter the ID from the message above.")
+@endif
 @for(var key : TrustForm.keys())
 !{var name = key.name();}
 <label for="${name}">${name}</label>

@@ -97,6 +97,7 @@ import io.rollcall.server.admin.web.FormSubmissions;
 import io.rollcall.server.admin.web.MalformedRequests;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.StaleStateFilter;
+import io.rollcall.server.admin.web.Subjects;
 import io.rollcall.server.admin.web.json.OpenApiDocument;
 import io.rollcall.server.admin.web.live.ChangeBroadcaster;
 import io.rollcall.server.admin.web.live.EventStreams;
@@ -222,7 +223,9 @@ public final class AdminConsole implements AutoCloseable {
         Optional<AttemptCookies> attempts =
                 provider.isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
         broadcaster = new ChangeBroadcaster(freshness, tenants, timing.live(), ticker);
-        Pages pages = new Pages(assets, freshness, isClustered, timing.live().pingInterval(), broadcaster::tick);
+        Subjects subjects = new Subjects(accounts::idOf);
+        Pages pages = new Pages(
+                assets, subjects, freshness, isClustered, timing.live().pingInterval(), broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         NodeActions nodeActions = new NodeActions(actions, ticker, clock);
         Creations creations = new Creations(accounts, tokens, clock);
@@ -247,6 +250,7 @@ public final class AdminConsole implements AutoCloseable {
             new AuthFilter(sessions, tokenAuthenticator, facades, audit, origin, pathsWithoutSession(endpoints))
                     .register(config.routes);
             new FormSubmissions(pages).register(config.routes);
+            subjects.register(config.routes);
             assets.register(config.routes);
             new SignInPage(accounts, sessions, new SignInLimiter(ticker), pages, audit, provider.isPresent())
                     .register(config.routes);

@@ -37,7 +37,7 @@ public final class Browser {
         this.origin = "https://localhost:" + port;
     }
 
-    String cookie() {
+    public String cookie() {
         return cookie;
     }
 

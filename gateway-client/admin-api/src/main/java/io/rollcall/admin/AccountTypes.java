@@ -81,9 +81,14 @@ public final class AccountTypes {
      * @param revoked The credentials that this request revokes with the token.
      * @param remaining The credentials that keep working.
      * @param warnings What the token could have changed apart from those.
+     * @param signedOutUser The OIDC user whose sessions and other tokens end with the token, or null.
      */
     public record RevokedToken(
-            String id, List<RemainingCredential> revoked, List<RemainingCredential> remaining, List<String> warnings) {}
+            String id,
+            List<RemainingCredential> revoked,
+            List<RemainingCredential> remaining,
+            List<String> warnings,
+            @Nullable String signedOutUser) {}
 
     /**
      * @param teams The names of existing teams.

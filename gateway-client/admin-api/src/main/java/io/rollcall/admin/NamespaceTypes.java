@@ -1,5 +1,6 @@
 package io.rollcall.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.admin.ClusterTypes.Cluster;
@@ -53,11 +54,13 @@ public final class NamespaceTypes {
      * @param settings The settings in effect.
      * @param document The explicitly set keys that the caller may set. Null unless the namespace is managed.
      * @param enrollment Null unless the namespace is managed.
+     * @param deletionWarning Names the members with disks that a deletion would lock out. Null if there are none.
      */
     public record Configuration(
             @Schema(ref = "NamespaceDocument") JsonNode settings,
             @Schema(ref = "NamespaceDocument") @Nullable JsonNode document,
-            @Nullable NamespaceEnrollment enrollment) {}
+            @Nullable NamespaceEnrollment enrollment,
+            @Nullable String deletionWarning) {}
 
     public record Namespace(
             @JsonUnwrapped NamespaceSummary summary,
@@ -73,6 +76,8 @@ public final class NamespaceTypes {
      * The result of a dry run has only the required fields.
      *
      * @param changes The keys that differ, such as crl or quota-nodes.
+     * @param resets Those of the changes that come from reset_omitted.
+     * @param warnings What the caller should know about the changes.
      */
     public record NamespaceChangeResult(
             String name,
@@ -81,6 +86,8 @@ public final class NamespaceTypes {
             String result,
 
             List<String> changes,
+            List<String> resets,
+            List<String> warnings,
             @JsonUnwrapped @Nullable Origin origin,
             @JsonUnwrapped @Nullable Configuration configuration) {}
 
@@ -143,7 +150,8 @@ public final class NamespaceTypes {
     /** @param name 1 to 63 lowercase letters, digits and hyphens. */
     public record NewNamespace(String name, @JsonUnwrapped NamespaceChange change) implements Request {}
 
-    public record NamespaceComparison(List<DeclaredNamespace> namespaces) implements Request {}
+    /** @param resetOmitted Whether the documents would be applied with this field. */
+    public record NamespaceComparison(List<DeclaredNamespace> namespaces, boolean resetOmitted) implements Request {}
 
     public record DeclaredNamespace(
             String name, @Schema(ref = "NamespaceDocument") JsonNode document) implements Request {}
@@ -154,11 +162,15 @@ public final class NamespaceTypes {
     /**
      * @param files The content of each file of an external CA in base64, by its path as the document writes it.
      * @param reason The reason for the audit log.
+     * @param resetOmitted Only for PUT without trust_only. Resets each key that the last such request named and this
+     *     document omits, if the key still has that value and the caller may change it. A document with only an
+     *     external CA resets nothing.
      */
     public record NamespaceChange(
             @Schema(ref = "NamespaceDocument") @Nullable JsonNode document,
             @Nullable Map<String, String> files,
-            @Schema(min = 1, max = 200) @Nullable String reason)
+            @Schema(min = 1, max = 200) @Nullable String reason,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean resetOmitted)
             implements Request {}
 
     /**

@@ -55,6 +55,12 @@ public final class ActionWarnings {
 
     private ActionWarnings() {}
 
+    /** Returns the warning to show before an administrator revokes a personal token of an OIDC user. */
+    public static String ofSigningOut(String user) {
+        return "This also ends all sessions and all other personal tokens of " + user
+                + ", who could otherwise create a new token. The user can sign in again.";
+    }
+
     /** Returns the warnings to show before an action that ends the sessions of these nodes, such as an eviction. */
     public static List<String> ofStopping(List<RunningNode> nodes) {
         return Stream.of(

@@ -3,6 +3,8 @@ package io.rollcall.server.admin.account;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.javalin.http.Context;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -28,6 +30,9 @@ import java.util.stream.IntStream;
 public record AccessFields(List<Row> rows, List<String> shown) {
 
     public static final String ALL = "all";
+
+    private static final String EVERYWHERE = "all_namespaces";
+    private static final String TEAM_PREFIX = "team/";
 
     /** The values with which a new form starts. They grant the least privilege: the viewer role and no namespaces. */
     static final AccessFields DEFAULTS = of(RoleBindings.NONE);
@@ -94,6 +99,41 @@ public record AccessFields(List<Row> rows, List<String> shown) {
             rows.add(new Row(Role.VIEWER.label(), false, List.of(), List.of()));
         }
         return new AccessFields(List.copyOf(rows), List.of());
+    }
+
+    /**
+     * Returns the label of each role by where it applies, such as {@code team/ml}, {@code alpha} or {@code
+     * all_namespaces}.
+     */
+    static Map<String, String> byScope(RoleBindings access) {
+        Map<String, String> roles = new HashMap<>();
+        if (access.everywhere() != null) {
+            roles.put(EVERYWHERE, access.everywhere().label());
+        }
+        access.teams()
+                .values()
+                .forEach(
+                        team -> roles.put(TEAM_PREFIX + team.name(), team.role().label()));
+        access.namespaces().forEach((name, role) -> roles.put(name, role.label()));
+        return roles;
+    }
+
+    /** Reverses {@link #byScope}. */
+    static RoleBindings fromScopes(Map<String, String> roles, AdminFacade gateway) {
+        RoleBindings access = RoleBindings.NONE;
+        for (Role role : Role.values()) {
+            Set<String> scopes = Maps.filterValues(roles, role.label()::equals).keySet();
+            List<String> teams = scopes.stream()
+                    .filter(scope -> scope.startsWith(TEAM_PREFIX))
+                    .map(scope -> scope.substring(TEAM_PREFIX.length()))
+                    .toList();
+            access = access.union(scopes.contains(EVERYWHERE) ? RoleBindings.everywhere(role) : RoleBindings.NONE)
+                    .union(gateway.teamRoles(teams, role))
+                    .union(RoleBindings.in(
+                            Sets.filter(scopes, scope -> !scope.equals(EVERYWHERE) && !scope.startsWith(TEAM_PREFIX)),
+                            role));
+        }
+        return access;
     }
 
     static AccessFields from(Context ctx) {

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.account;
 
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.store.records.AddedField;
 import io.rollcall.server.tenant.change.Creator;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * A console user who signs in with a password. This record is stored as JSON, so renaming a component changes the
  * stored format.
  *
+ * @param id a random value that a later account of the same name does not have, or null if the account dates from a
+ *     storage format without IDs
  * @param password the password hash, which is either Argon2id or the hash of a {@link OneTimePassword}
  * @param version a random value that is regenerated whenever the account is modified or recreated. A session is valid
  *     only while the account has the version that it had at sign-in.
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Account(
         String name,
+        @AddedField @Nullable String id,
         RoleBindings access,
         String password,
         String version,
@@ -41,12 +45,22 @@ public record Account(
      */
     Account withAccess(RoleBindings roles) {
         return new Account(
-                name, roles, password, version, editVersion, passwordExpiresAt, passwordLocation, passwordBy, rolesBy);
+                name,
+                id,
+                roles,
+                password,
+                version,
+                editVersion,
+                passwordExpiresAt,
+                passwordLocation,
+                passwordBy,
+                rolesBy);
     }
 
     Account grantedBy(@Nullable Creator password, @Nullable Creator roles) {
         return new Account(
                 name,
+                id,
                 access,
                 this.password,
                 version,

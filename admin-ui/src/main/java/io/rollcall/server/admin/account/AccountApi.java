@@ -139,7 +139,8 @@ public record AccountApi(
                 : revoker.revoke(ctx, found, request.keepCredentials());
         List<String> warnings =
                 found.token().access().canManageAccounts() ? List.of(ActionWarnings.OF_A_CENTRAL_TOKEN) : List.of();
-        ctx.json(new RevokedToken(outcome.id(), outcome.revoked(), outcome.remaining(), warnings));
+        ctx.json(new RevokedToken(
+                outcome.id(), outcome.revoked(), outcome.remaining(), warnings, outcome.signedOutUser()));
     }
 
     private Account account(Context ctx) {

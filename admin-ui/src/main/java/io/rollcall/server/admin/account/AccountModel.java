@@ -10,6 +10,7 @@ import java.util.List;
  * @param isLastManager whether this is the only account that can manage accounts, in which case it cannot be removed or
  *     demoted
  * @param access the values of the form fields for the role and its namespaces
+ * @param shown see {@link io.rollcall.server.admin.web.FormEdit#shown}
  * @param refusal the reason why the change was refused, or empty if there is no error
  */
 public record AccountModel(
@@ -19,4 +20,5 @@ public record AccountModel(
         List<RemainingCredential> issued,
         AccessFields access,
         AccessFields.Choices choices,
+        String shown,
         String refusal) {}

@@ -11,6 +11,7 @@ import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.Conflicts;
 import io.rollcall.server.tenant.change.Creator;
+import io.rollcall.server.tenant.change.RandomIds;
 import io.rollcall.text.NaturalOrder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -101,6 +103,11 @@ public final class Accounts {
         return accounts.get(name);
     }
 
+    /** Returns a value that a later account of the same name does not have, or empty if there is no such account. */
+    public Optional<String> idOf(String name) {
+        return find(name).map(account -> Objects.requireNonNullElse(account.id(), "0"));
+    }
+
     /**
      * Returns the account if the password is correct, even if the password {@linkplain #isPasswordExpired has expired}.
      * An unknown name takes as long to check as a wrong password.
@@ -157,6 +164,7 @@ public final class Accounts {
                 find(name).filter(found -> found.version().equals(version)).orElseThrow(WriteConflictException::new);
         Account changed = new Account(
                 name,
+                old.id(),
                 old.access(),
                 hasher.hash(old.access().caller(name, tenants), password),
                 Secrets.generate(random),
@@ -173,14 +181,16 @@ public final class Accounts {
     String add(String name, RoleBindings access, Administrator by) throws IOException {
         String password = OneTimePassword.generate(random);
         String hash = OneTimePassword.hash(password);
-        Account added = edited(name, access, hash, expiry(hash), null).grantedBy(by.creator(), by.creator());
+        Account added = edited(name, RandomIds.next(random), access, hash, expiry(hash), null)
+                .grantedBy(by.creator(), by.creator());
         accounts.replace(name, null, added, by.conditions());
         return password;
     }
 
     /** @param location see {@link Account#passwordLocation} */
     void create(String name, RoleBindings access, String hash, @Nullable String location) throws IOException {
-        accounts.replace(name, null, edited(name, access, hash, expiry(hash), location), List.of());
+        accounts.replace(
+                name, null, edited(name, RandomIds.next(random), access, hash, expiry(hash), location), List.of());
     }
 
     /** Creates an account whose password does not expire and need not be changed. */
@@ -194,7 +204,7 @@ public final class Accounts {
         String hash = OneTimePassword.hash(password);
         edit(
                 account,
-                old -> edited(old.name(), old.access(), hash, expiry(hash), null)
+                old -> edited(old.name(), old.id(), old.access(), hash, expiry(hash), null)
                         .grantedBy(by.creator(), old.rolesBy()),
                 by.conditions());
         return password;
@@ -202,14 +212,20 @@ public final class Accounts {
 
     /** Replaces the roles and the password at the request of the gateway's host. */
     void reset(Account account, RoleBindings access, String hash) throws IOException {
-        edit(account, old -> edited(old.name(), access, hash, expiry(hash), null), List.of());
+        edit(account, old -> edited(old.name(), old.id(), access, hash, expiry(hash), null), List.of());
     }
 
     void setAccess(Account account, RoleBindings access, @Nullable Creator by, List<Change> conditions)
             throws IOException {
         edit(
                 account,
-                old -> edited(old.name(), access, old.password(), old.passwordExpiresAt(), old.passwordLocation())
+                old -> edited(
+                                old.name(),
+                                old.id(),
+                                access,
+                                old.password(),
+                                old.passwordExpiresAt(),
+                                old.passwordLocation())
                         .grantedBy(old.passwordBy(), by),
                 conditions);
     }
@@ -259,12 +275,13 @@ public final class Accounts {
     /** Returns an account with a new version, which invalidates the account's sessions and open edit forms. */
     private Account edited(
             String name,
+            @Nullable String id,
             RoleBindings access,
             String hash,
             @Nullable Instant passwordExpiresAt,
             @Nullable String location) {
         String version = Secrets.generate(random);
-        return new Account(name, access, hash, version, version, passwordExpiresAt, location, null, null);
+        return new Account(name, id, access, hash, version, version, passwordExpiresAt, location, null, null);
     }
 
     private @Nullable Instant expiry(String hash) {

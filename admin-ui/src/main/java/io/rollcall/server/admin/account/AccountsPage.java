@@ -1,14 +1,18 @@
 package io.rollcall.server.admin.account;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.admin.AccountTypes.RemainingCredential;
 import io.rollcall.admin.AccountTypes.Secret;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ApiEquivalent;
+import io.rollcall.server.admin.web.FormEdit;
 import io.rollcall.server.admin.web.FormVersion;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
@@ -16,6 +20,7 @@ import io.rollcall.server.admin.web.Parameters;
 import java.time.Clock;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +61,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
         routes.get(ACCOUNT_PATH, ctx -> {
             Account account = requestedAccount(ctx);
             RoleBindings access = Viewer.of(ctx).facade().withoutDeletedTeams(account.access());
-            showAccount(ctx, account, AccessFields.of(access), "");
+            showAccount(ctx, account, AccessFields.of(access), FormEdit.shown(storedRoles(ctx, account)), "");
         });
         routes.post(ACCOUNT_PATH + "/access", this::changeAccess);
         routes.get(
@@ -103,16 +108,38 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
     private void changeAccess(Context ctx) {
         Account account = requestedAccount(ctx);
         AccessFields fields = AccessFields.from(ctx);
-        if (FormVersion.isStale(ctx, account.editVersion())) {
-            showAccount(ctx.status(HttpStatus.CONFLICT), account, fields, FormVersion.INPUT_KEPT);
-            return;
-        }
+        AdminFacade gateway = Viewer.of(ctx).facade();
+        Map<String, String> stored = storedRoles(ctx, account);
         try {
-            RoleBindings access = fields.toAccess(Viewer.of(ctx).facade());
+            FormEdit edit = FormEdit.ofSelection(ctx, stored, AccessFields.byScope(fields.toAccess(gateway)));
+            RoleBindings access = AccessFields.fromScopes(edit.appliedTo(stored), gateway);
+            if (edit.conflict().isPresent()) {
+                showAccount(
+                        ctx.status(HttpStatus.CONFLICT),
+                        account,
+                        AccessFields.of(access),
+                        FormEdit.shown(stored),
+                        edit.conflict().get());
+                return;
+            }
+            checkArgument(
+                    !access.equals(RoleBindings.NONE),
+                    "No role would remain, because someone else has removed the others.");
             showReduced(ctx, "Changed the roles of ", account, operations.changeAccess(ctx, account, access));
         } catch (IllegalArgumentException e) {
-            showAccount(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), account, fields, String.valueOf(e.getMessage()));
+            // The fields are shown as they were submitted, so they still differ from the earlier values.
+            String shown = FormEdit.submittedShown(ctx).orElseGet(() -> FormEdit.shown(stored));
+            showAccount(
+                    ctx.status(HttpStatus.UNPROCESSABLE_CONTENT),
+                    account,
+                    fields,
+                    shown,
+                    String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Map<String, String> storedRoles(Context ctx, Account account) {
+        return AccessFields.byScope(Viewer.of(ctx).facade().withoutDeletedTeams(account.access()));
     }
 
     private void resetPassword(Context ctx) {
@@ -171,7 +198,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
                         refusal));
     }
 
-    private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
+    private void showAccount(Context ctx, Account account, AccessFields access, String shown, String refusal) {
         boolean isLastManager = operations.accounts().isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
         List<RemainingCredential> issued = operations.creations().leftBy(Viewer.of(ctx), account, RoleBindings.NONE);
@@ -187,6 +214,7 @@ public record AccountsPage(AccountOperations operations, OidcUsers oidcUsers, Pa
                         issued,
                         access,
                         AccessFields.Choices.of(Viewer.of(ctx).facade()),
+                        shown,
                         refusal));
     }
 }

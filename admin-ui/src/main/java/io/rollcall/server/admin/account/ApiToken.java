@@ -50,6 +50,11 @@ public record ApiToken(
         return owner.isGateway() ? name : CallerNames.ofToken(owner.name(), name);
     }
 
+    /** Returns false if this is a personal token, and the caller comes from another account of its owner's name. */
+    boolean hasSameOwnerAs(Creator caller) {
+        return !owner.isPerson() || caller.comesFromUser(owner.name(), createdBy.userId());
+    }
+
     ApiToken withAccess(RoleBindings other) {
         return new ApiToken(id, name, owner, other, createdBy, createdAt, end, isReplaced, revocation);
     }

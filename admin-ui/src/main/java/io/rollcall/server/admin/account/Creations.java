@@ -42,9 +42,10 @@ import java.util.stream.Stream;
  */
 public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
 
-    /** Returns what a user has created. */
+    /** Returns what a user has created, without the creations of a removed account of the same name. */
     public List<RemainingCredential> of(Viewer viewer, String user) {
-        return list(viewer, creator -> user.equals(creator.user()), RoleBindings.NONE);
+        String id = accounts.find(user).map(Account::id).orElse(null);
+        return list(viewer, creator -> creator.comesFromUser(user, id), RoleBindings.NONE);
     }
 
     /**
@@ -52,7 +53,10 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
      * that it has set, so the result also has what those accounts have created.
      */
     List<RemainingCredential> of(Viewer viewer, ApiToken token) {
-        return list(viewer, creator -> creator.mayComeFrom(token.userName()), RoleBindings.NONE);
+        return list(
+                viewer,
+                creator -> creator.mayComeFrom(token.userName()) && token.hasSameOwnerAs(creator),
+                RoleBindings.NONE);
     }
 
     /**
@@ -67,7 +71,7 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
         if (lost.equals(RoleBindings.NONE) && !remaining.equals(RoleBindings.NONE)) {
             return List.of();
         }
-        return list(viewer, creator -> account.name().equals(creator.user()), lost);
+        return list(viewer, creator -> creator.comesFromUser(account.name(), account.id()), lost);
     }
 
     /** Returns the creators of all usable credentials. */
@@ -100,7 +104,7 @@ public record Creations(Accounts accounts, ApiTokens tokens, Clock clock) {
                 .filter(token -> isSuspect.test(token.createdBy())
                         || overlaps(shared, viewer.facade().resolve(token.access())))
                 .sorted(Comparator.comparing(ApiToken::createdAt).reversed())
-                .map(CredentialSummaries::of)
+                .map(token -> CredentialSummaries.of(token, viewer))
                 .distinct()
                 .forEach(all::add);
         accounts(viewer)

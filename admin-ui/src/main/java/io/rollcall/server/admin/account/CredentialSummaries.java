@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.account;
 
 import io.rollcall.admin.AccountTypes.RemainingCredential;
+import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.EnrollmentLinks;
 import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.identity.EnrolledIdentity;
@@ -13,7 +14,8 @@ import java.util.Objects;
 final class CredentialSummaries {
     private CredentialSummaries() {}
 
-    static RemainingCredential of(ApiToken token) {
+    /** The API's route for a revocation is only for administrators of all namespaces, so others get no command. */
+    static RemainingCredential of(ApiToken token, Viewer viewer) {
         String owner = token.owner().isGateway()
                 ? ""
                 : " --owner " + ShellWords.quote(token.owner().name());
@@ -22,7 +24,7 @@ final class CredentialSummaries {
                 token.access().describe(),
                 token.createdBy().name(),
                 RevokeTokenPage.path(token),
-                "rollcall api-token revoke " + token.name() + owner);
+                viewer.access().canManageAccounts() ? "rollcall api-token revoke " + token.name() + owner : null);
     }
 
     static RemainingCredential of(Account account, Creator creator) {

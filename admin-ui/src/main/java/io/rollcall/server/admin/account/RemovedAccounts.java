@@ -101,6 +101,7 @@ public final class RemovedAccounts {
     private Account disabled(Account account) {
         return new Account(
                 account.name(),
+                account.id(),
                 account.access(),
                 OneTimePassword.hash(OneTimePassword.generate(random)),
                 account.version(),

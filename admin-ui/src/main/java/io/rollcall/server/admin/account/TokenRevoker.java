@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Revokes an API token, and the usable join tokens, operators and readers that it has created (I2). It only lists the
@@ -38,8 +39,13 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
      * @param id the token's ID
      * @param revoked the credentials that are revoked with the token
      * @param remaining the credentials that keep working
+     * @param signedOutUser the OIDC user whose sessions and other tokens end with the token, or null
      */
-    public record Outcome(String id, List<RemainingCredential> revoked, List<RemainingCredential> remaining) {}
+    public record Outcome(
+            String id,
+            List<RemainingCredential> revoked,
+            List<RemainingCredential> remaining,
+            @Nullable String signedOutUser) {}
 
     /**
      * Returns the newest token with the given owner and name, even if it has ended. Responds with 404 if there is
@@ -72,7 +78,15 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
                 .toList();
         List<RemainingCredential> remaining = new ArrayList<>(creations.of(viewer, token));
         remaining.removeAll(Set.copyOf(revoked));
-        return new Outcome(token.id(), revoked, remaining);
+        return new Outcome(token.id(), revoked, remaining, userToSignOut(viewer, token));
+    }
+
+    /** An OIDC user could create a new token from an open session, and has no account that could be removed. */
+    private static @Nullable String userToSignOut(Viewer viewer, ApiToken token) {
+        TokenOwner owner = token.owner();
+        return owner.type() == TokenOwner.Type.OIDC_USER && !owner.name().equals(CallerNames.principal(viewer.name()))
+                ? owner.name()
+                : null;
     }
 
     /**
@@ -91,11 +105,10 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
                     tokens.revoke(found, by);
                     return token;
                 });
-        // An OIDC user could create a new token from an open session, and has no account that could be removed.
-        if (token.owner().type() == TokenOwner.Type.OIDC_USER
-                && !token.owner().name().equals(CallerNames.principal(by.name()))) {
+        String signedOutUser = userToSignOut(viewer, token);
+        if (signedOutUser != null) {
             try {
-                oidcUsers.signOut(ctx, token.owner().name());
+                oidcUsers.signOut(ctx, signedOutUser);
             } catch (HttpResponseException e) {
                 throw incomplete("its owner could not be signed out (" + e.getMessage() + ")");
             }
@@ -118,7 +131,7 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
             followUp(ctx, actor, revocation(identity), reason);
             revoked.add(CredentialSummaries.of(List.of(identity)));
         }
-        return new Outcome(token.id(), revoked, creations.of(viewer.refreshed(), token));
+        return new Outcome(token.id(), revoked, creations.of(viewer.refreshed(), token), signedOutUser);
     }
 
     /** Matches the token, and its predecessor if that one is revoked with it before it has expired. */
@@ -129,7 +142,7 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
         Set<String> ids = new HashSet<>(Set.of(token.id()));
         tokens.stored(other -> other.userName().equals(token.userName()) && !other.isExpired(revokedAt))
                 .forEach(other -> ids.add(other.token().id()));
-        return creator -> ids.contains(creator.tokenId());
+        return creator -> ids.contains(creator.tokenId()) && token.hasSameOwnerAs(creator);
     }
 
     private List<JoinTokenRecord> joinTokens(Viewer viewer, Predicate<Creator> isToken) {

@@ -11,6 +11,7 @@ import io.rollcall.server.admin.account.Accounts;
 import io.rollcall.server.admin.account.Creations;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.admin.web.NextPage;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.text.Durations;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public record AccountPage(
         AuditedActions actions) {
 
     static final String PATH = "/account";
-    static final String PASSWORD_PATH = "/password";
+    static final String PASSWORD_PATH = NextPage.PASSWORD;
 
     public void register(RoutesConfig routes) {
         routes.get(PATH, ctx -> show(ctx, ""));

@@ -16,6 +16,9 @@ import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.account.ApiTokens;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.admin.web.FormOrigin;
+import io.rollcall.server.admin.web.NextPage;
+import io.rollcall.server.admin.web.OutdatedFormResponse;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.base.system.Secrets;
 import java.util.Optional;
@@ -50,8 +53,8 @@ public record AuthFilter(
         ConsoleOrigin origin,
         Set<String> exemptPaths) {
 
-    static final String SIGN_IN = "/signin";
-    static final String SIGN_OUT = "/signout";
+    static final String SIGN_IN = NextPage.SIGN_IN;
+    static final String SIGN_OUT = NextPage.SIGN_OUT;
     private static final Set<HandlerType> SAFE_METHODS = Set.of(HandlerType.GET, HandlerType.HEAD);
     private static final Set<String> ONE_TIME_PASSWORD_PATHS = Set.of(SIGN_IN, SIGN_OUT, AccountPage.PASSWORD_PATH);
 
@@ -93,8 +96,9 @@ public record AuthFilter(
                 && !ctx.path().equals(SIGN_OUT)
                 && !Secrets.isEqual(session.get().csrf(), ctx.formParam("csrf"))) {
             auditRefusal(ctx, session.get().asSender(ctx), RefusalReason.CSRF_TOKEN_MISMATCH);
-            throw new ForbiddenResponse(
-                    "This form is not valid for your current sign-in session. Reload the page and try again.");
+            throw new OutdatedFormResponse(
+                    HttpStatus.FORBIDDEN,
+                    "Nothing was changed, because you opened the form before you last signed in or changed your password.");
         } else if (session.get().isPasswordDue() && !ONE_TIME_PASSWORD_PATHS.contains(ctx.path())) {
             redirectOrRefuse(
                     ctx, AccountPage.PASSWORD_PATH, "Sign in with a browser and change your one-time password first.");
@@ -139,7 +143,7 @@ public record AuthFilter(
      * clients are not redirected. They get a 401 response that contains {@code message}.
      */
     private static void redirectOrRefuse(Context ctx, String page, String message) {
-        String target = NextPage.withNext(page, pathAndQuery(ctx));
+        String target = NextPage.withNext(page, FormOrigin.pageOf(ctx));
         if (isFragment(ctx)) {
             ctx.status(HttpStatus.UNAUTHORIZED).header("HX-Redirect", target);
         } else if (Problem.isJson(ctx)) {
@@ -149,18 +153,10 @@ public record AuthFilter(
                     .contentType("text/plain; charset=utf-8")
                     .result(message + "\n");
         } else {
-            ctx.redirect(SAFE_METHODS.contains(ctx.method()) ? target : page, HttpStatus.SEE_OTHER);
+            boolean isForm = !SAFE_METHODS.contains(ctx.method()) && !ctx.path().equals(SIGN_OUT);
+            ctx.redirect(isForm ? target + "&" + SignInPage.LOST_FORM + "=true" : target, HttpStatus.SEE_OTHER);
         }
         ctx.skipRemainingHandlers();
-    }
-
-    /**
-     * Returns the request's path and query string. The query is included so that a page's filters survive the redirect
-     * to the sign-in page.
-     */
-    private static String pathAndQuery(Context ctx) {
-        String query = ctx.queryString();
-        return query == null ? ctx.path() : ctx.path() + "?" + query;
     }
 
     /**

@@ -16,6 +16,7 @@ import io.rollcall.server.admin.auth.oidc.OidcSignInException;
 import io.rollcall.server.admin.auth.oidc.OidcUser;
 import io.rollcall.server.admin.auth.oidc.SignInAttempt;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.web.NextPage;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.base.logging.GatewayLog;
 import java.io.IOException;

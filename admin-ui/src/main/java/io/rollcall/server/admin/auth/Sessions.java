@@ -157,11 +157,16 @@ public final class Sessions implements SignIns {
      */
     Administrator administrator(BrowserSession session) {
         String displayName = session.hasPassword() ? null : session.displayName();
-        Stream<Creator> grantors = accounts.find(session.user()).stream().flatMap(Account::creators);
+        Optional<Account> account = accounts.find(session.user());
+        Stream<Creator> grantors = account.stream().flatMap(Account::creators);
         List<Change> conditions = session.hasPassword()
                 ? conditions(session)
                 : List.of(sessions.condition(session.id(), latest -> isValidFor(latest, session)));
-        return new Administrator(Creator.ofUser(session.user(), displayName, grantors), conditions, null, displayName);
+        return new Administrator(
+                Creator.ofUser(session.user(), account.map(Account::id).orElse(null), displayName, grantors),
+                conditions,
+                null,
+                displayName);
     }
 
     /** Returns the conditions that make a write to the store fail if the user's account has changed since sign-in. */

@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.auth;
 
+import io.rollcall.server.admin.web.NextPage;
+
 /**
  * The view model of the sign-in page.
  *

@@ -11,6 +11,7 @@ import io.rollcall.server.admin.account.Account;
 import io.rollcall.server.admin.account.Accounts;
 import io.rollcall.server.admin.account.PasswordHasher;
 import io.rollcall.server.admin.auth.SignInLimiter.Client;
+import io.rollcall.server.admin.web.NextPage;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.text.Durations;
@@ -30,6 +31,13 @@ public record SignInPage(
         ConsoleAudit audit,
         boolean isOidcEnabled) {
 
+    /** The query parameter which says that the user has submitted a form without a session. */
+    static final String LOST_FORM = "lost_form";
+
+    private static final String SESSION_ENDED =
+            "Nothing was changed, because your session had ended before you sent the"
+                    + " form. Sign in, and then fill it in again.";
+
     private static final Logger log = LoggerFactory.getLogger(SignInPage.class);
     private static final int MAX_NAME_LENGTH = 64;
     private static final String PASSWORD_EXPIRED =
@@ -48,7 +56,7 @@ public record SignInPage(
             ctx.redirect(next, HttpStatus.SEE_OTHER);
             return;
         }
-        show(ctx, next, "", "");
+        show(ctx, next, "", ctx.queryParam(LOST_FORM) == null ? "" : SESSION_ENDED);
     }
 
     private void signIn(Context ctx) {

@@ -27,9 +27,12 @@ final class MuteOperations {
     static Operation<Done> unmute(NamespaceRecord namespace) {
         String name = namespace.name();
         return Operation.withoutResult(
-                new UserAction("unmute-cluster", name, name),
-                Role.OPERATOR,
-                name,
-                (gateway, actor, reason) -> new IncidentFacade(gateway).unmute(actor, namespace));
+                        new UserAction("unmute-cluster", name, name),
+                        Role.OPERATOR,
+                        name,
+                        (gateway, actor, reason) -> new IncidentFacade(gateway).unmute(actor, namespace))
+                .skippedIf(gateway -> gateway.summary(name)
+                        .filter(cluster -> cluster.mute().isEmpty())
+                        .map(_ -> new Done()));
     }
 }

@@ -29,7 +29,11 @@ public record MutePages(ActionPage page) {
         routes.post("/namespaces/{name}/mute", this::mute);
         routes.get(
                 "/namespaces/{name}/unmute",
-                ctx -> page.show(ctx, unmuteForm(summary(ctx)), MuteOperations.unmute(record(ctx))));
+                ctx -> page.showUnlessDone(
+                        ctx,
+                        unmuteForm(summary(ctx)),
+                        MuteOperations.unmute(record(ctx)),
+                        "There is nothing to unmute."));
         routes.post(
                 "/namespaces/{name}/unmute",
                 ctx -> page.execute(ctx, unmuteForm(summary(ctx)), MuteOperations.unmute(record(ctx))));

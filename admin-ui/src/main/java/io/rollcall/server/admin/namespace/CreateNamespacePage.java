@@ -16,9 +16,9 @@ import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceKey.Setter;
 import io.rollcall.server.base.config.NamespaceKind;
-import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -50,7 +50,7 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
             create(
                     ctx,
                     actions,
-                    () -> NamespaceForm.document(ctx, name, NamespaceSettings.NONE),
+                    () -> NamespaceDocument.parse(name, NamespaceForm.toJson(NamespaceForm.submitted(ctx)), Map.of()),
                     refusal -> show(ctx, name, refusal));
         } catch (ForbiddenResponse e) {
             if (!Viewer.of(ctx).access().canCreateNamespaces()) {
@@ -94,7 +94,7 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
                         .filter(key -> Viewer.isGlobalAdministrator(ctx) || key.isSettableBy(Setter.TEAM))
                         .toList(),
                 key -> true,
-                NamespaceForm.submitted(ctx, NamespaceSettings.NONE),
+                NamespaceForm.toJson(NamespaceForm.submitted(ctx)),
                 namespaces.defaults(kind),
                 namespaces.derivedTimeouts(kind),
                 List.of(),

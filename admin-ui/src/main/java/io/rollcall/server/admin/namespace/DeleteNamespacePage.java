@@ -7,7 +7,6 @@ import io.rollcall.server.admin.web.ActionForm;
 import io.rollcall.server.admin.web.ActionPage;
 import io.rollcall.server.admin.web.Operation;
 import io.rollcall.server.admin.web.Parameters;
-import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.text.ActionWarnings;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,7 +37,9 @@ public record DeleteNamespacePage(ActionPage page) {
     private static ActionForm form(Context ctx) {
         Viewer viewer = Viewer.of(ctx);
         String name = NamespaceOperations.servedOrStoredNamespace(viewer, ctx.pathParam("name"));
-        Optional<String> warning = new NamespaceFacade(viewer.facade()).deletionWarning(name);
+        Optional<String> warning = new DiskWarnings(viewer.facade(), name).ofDeletion();
+        boolean needsForce =
+                new NamespaceFacade(viewer.facade()).deletionObstacle(name).isPresent();
         return new ActionForm(
                         "Delete the namespace " + name + "?",
                         Stream.concat(warning.stream(), ActionWarnings.OF_DELETING_A_NAMESPACE.stream())
@@ -46,8 +47,6 @@ public record DeleteNamespacePage(ActionPage page) {
                         "Delete namespace",
                         "/namespaces")
                 .withFields(new ActionForm.Field("confirm", "Namespace name", "", "Type " + name + " to confirm."))
-                .withConfirmation(warning.isPresent() ? "Delete despite the members with disks" : "")
-                .withVersion(
-                        viewer.facade().record(name).map(NamespaceRecord::id).orElse(""));
+                .withConfirmation(needsForce ? "Delete despite the members with disks" : "");
     }
 }

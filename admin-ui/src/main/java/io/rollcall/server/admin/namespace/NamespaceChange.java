@@ -66,7 +66,7 @@ public final class NamespaceChange {
         try {
             return seen != null
                     && !seen.isThrowaway()
-                    && apply(actor, Step.COMPARE).changes().isEmpty();
+                    && !apply(actor, Step.COMPARE).needsWrite();
         } catch (ChangeRefusedException | IOException _) {
             return false;
         }
@@ -77,7 +77,7 @@ public final class NamespaceChange {
      * before {@link #apply}, so that a namespace that is reported to exist is not deleted a moment later.
      */
     void restartIdleTime(Actor actor) throws IOException, ChangeRefusedException {
-        if (mode != Mode.CREATE && mode != Mode.APPLY) {
+        if (mode == Mode.UPDATE || mode == Mode.WATCH) {
             return;
         }
         Optional<ManagedNamespace> existing = backend.tenants()
@@ -96,7 +96,8 @@ public final class NamespaceChange {
     }
 
     private Result apply(Actor actor, Step last, @Nullable Result audited) throws IOException, ChangeRefusedException {
-        Request request = new Request(permission.authorize(actor), document, mode, this::covers, audited);
+        Request request =
+                new Request(permission.authorize(actor), document, mode, this::covers, permission::maySet, audited);
         if (mode == Mode.CREATE && seen != null && backend.registry().damaged().containsKey(document.name())) {
             throw new ChangeRefusedException(
                     "already_exists", "the namespace " + document.name() + " already exists, and its data is damaged");

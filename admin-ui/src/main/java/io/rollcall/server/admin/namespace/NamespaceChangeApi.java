@@ -26,6 +26,8 @@ import io.rollcall.server.admin.web.json.ActionRoutes;
 import io.rollcall.server.admin.web.json.JsonBody;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.NamespaceDocument;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
@@ -37,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Serves the routes that create, update and delete namespaces, rotate their CAs and reset their clusters. POST, PUT and
@@ -65,23 +68,25 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         requireOnlyFlags(ctx, "dry_run");
         NewNamespace request = JsonBody.of(ctx, NewNamespace.class);
         String name = JsonBody.validated("name", () -> RoleBindings.requireValidName(request.name()));
-        NamespaceTypes.NamespaceChange body = request.change();
+        NamespaceTypes.NamespaceChange body = withoutResets(request.change());
         perform(ctx, name, body, namespaces(ctx).change(document(name, body), Mode.CREATE));
     }
 
     private void update(Context ctx) throws ChangeRefusedException {
         requireOnlyFlags(ctx, "dry_run");
-        NamespaceTypes.NamespaceChange body = JsonBody.of(ctx, NamespaceTypes.NamespaceChange.class);
+        NamespaceTypes.NamespaceChange body = withoutResets(JsonBody.of(ctx, NamespaceTypes.NamespaceChange.class));
         NamespaceRecord seen = Viewer.of(ctx).record(ctx.pathParam("name"));
         perform(ctx, seen.name(), body, namespaces(ctx).update(seen, document(seen.name(), body)));
     }
 
     private void compare(Context ctx) {
         requireMayApply(ctx);
-        List<String> unchanged = JsonBody.of(ctx, NamespaceComparison.class).namespaces().stream()
-                .map(it -> document(it.name(), new NamespaceTypes.NamespaceChange(it.document(), null, null)))
+        NamespaceComparison request = JsonBody.of(ctx, NamespaceComparison.class);
+        Mode mode = request.resetOmitted() ? Mode.DECLARE : Mode.APPLY;
+        List<String> unchanged = request.namespaces().stream()
+                .map(it -> document(it.name(), new NamespaceTypes.NamespaceChange(it.document(), null, null, false)))
                 .filter(document -> NamespaceOperations.hasNoEffect(
-                        ctx, actions, namespaces(ctx).change(document, Mode.APPLY)))
+                        ctx, actions, namespaces(ctx).change(document, mode)))
                 .map(document -> document.name().value())
                 .toList();
         ctx.json(new ComparisonResult(unchanged));
@@ -98,8 +103,19 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
         requireOnlyFlags(ctx, "dry_run", "trust_only");
         String name = ctx.pathParam("name");
         NamespaceTypes.NamespaceChange body = JsonBody.of(ctx, NamespaceTypes.NamespaceChange.class);
-        Mode mode = new Parameters(ctx).flag("trust_only") ? Mode.WATCH : Mode.APPLY;
-        perform(ctx, name, body, namespaces(ctx).change(document(name, body), mode));
+        if (new Parameters(ctx).flag("trust_only")) {
+            perform(ctx, name, body, namespaces(ctx).change(document(name, withoutResets(body)), Mode.WATCH));
+        } else {
+            Mode mode = body.resetOmitted() ? Mode.DECLARE : Mode.APPLY;
+            perform(ctx, name, body, namespaces(ctx).change(document(name, body), mode));
+        }
+    }
+
+    private static NamespaceTypes.NamespaceChange withoutResets(NamespaceTypes.NamespaceChange body) {
+        if (body.resetOmitted()) {
+            throw JsonBody.invalid("reset_omitted", "only PUT without trust_only accepts this field");
+        }
+        return body;
     }
 
     /**
@@ -141,8 +157,21 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
                 name,
                 result.isNew() ? "created" : update,
                 result.changes(),
+                result.resets(),
+                warnings(viewer, change.document(), result),
                 isDryRun ? null : NamespaceJson.origin(name, viewer.facade()),
                 isDryRun ? null : NamespaceJson.configuration(name, viewer, clock.instant())));
+    }
+
+    private static List<String> warnings(Viewer viewer, NamespaceDocument document, Result result) {
+        boolean choosesWhenEmpty = result.changes().contains(NamespaceKey.BOOTSTRAP_POLICY.name())
+                && document.settings()
+                        .find(NamespaceKey.BOOTSTRAP_POLICY)
+                        .equals(Optional.of(BootstrapPolicy.WHEN_EMPTY.wireName()));
+        return choosesWhenEmpty
+                ? new DiskWarnings(viewer.facade(), document.name().value())
+                        .ofWhenEmpty().stream().toList()
+                : List.of();
     }
 
     private void rotateCa(Context ctx) throws ChangeRefusedException {

@@ -20,7 +20,6 @@ import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceKey.Setter;
 import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
-import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -29,7 +28,6 @@ import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.deletion.IdleRule;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
-import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
@@ -41,7 +39,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,12 +50,12 @@ import org.jspecify.annotations.Nullable;
  * {@link WriteConflictException} if another request changed the namespace or the actor's account first.
  */
 public final class NamespaceFacade {
-    private static final int MAX_NAMED_MEMBERS = 20;
-
+    private final AdminFacade viewer;
     private final Backend backend;
     private final RoleBindings access;
 
     public NamespaceFacade(AdminFacade viewer) {
+        this.viewer = viewer;
         this.backend = viewer.backend();
         this.access = viewer.access();
     }
@@ -185,7 +182,7 @@ public final class NamespaceFacade {
      * Deletes a namespace that the configuration file does not define, and its data. Requires the
      * {@link #permissionToDelete}. Blocks for up to ten seconds.
      *
-     * @param force whether to proceed despite a {@link #deletionWarning}
+     * @param force whether to proceed despite a {@link #deletionObstacle}
      * @return true if the deletion is complete, or false if it continues in the background
      * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
      */
@@ -198,7 +195,7 @@ public final class NamespaceFacade {
             ManagedNamespace seen = backend.managed().requireLatest(namespace);
             by = by.requiring(backend.tenants().namespaces().condition(seen.ref()));
         }
-        Optional<String> warning = deletionWarning(namespace);
+        Optional<String> warning = deletionObstacle(namespace);
         if (warning.isPresent() && !force) {
             throw new ChangeRefusedException(
                     "members_expected", warning.get() + " To delete the namespace anyway, use --force.");
@@ -207,37 +204,12 @@ public final class NamespaceFacade {
     }
 
     /**
-     * Returns the warning to show before a team's namespace is deleted. There is a warning if the cluster still expects
-     * members that keep data on disk, or if its state is unknown and it may have such members. Returns empty otherwise,
-     * and for a namespace without a team.
+     * Returns the warning about members with disks, if the deletion must be forced because a team owns the namespace.
      */
-    Optional<String> deletionWarning(String namespace) {
-        if (!access.canView(namespace)
-                || stored(namespace).map(NamespaceRecord::team).isEmpty()) {
-            return Optional.empty();
-        }
-        Optional<List<Integer>> known = backend.deleter().membersWithDisks(new NamespaceName(namespace));
-        if (known.isEmpty()) {
-            return Optional.of(namespace + " may still expect members with disks, because its state is unknown.");
-        }
-        return known.filter(members -> !members.isEmpty())
-                .map(members -> namespace + " still expects members with disks: "
-                        + members.stream()
-                                .limit(MAX_NAMED_MEMBERS)
-                                .map(id -> label(namespace, IdentityName.node(id)))
-                                .collect(Collectors.joining(", "))
-                        + (members.size() > MAX_NAMED_MEMBERS ? " and others" : "")
-                        + ". They keep their data, but lose their credentials and the record of their cluster.");
-    }
-
-    private String label(String namespace, IdentityName node) {
-        return node
-                + backend.tenants()
-                        .state()
-                        .identity(namespace, node)
-                        .map(EnrolledIdentity::machineName)
-                        .map(machine -> " (" + machine + ")")
-                        .orElse("");
+    Optional<String> deletionObstacle(String namespace) {
+        return stored(namespace)
+                .map(NamespaceRecord::team)
+                .flatMap(_ -> new DiskWarnings(viewer, namespace).ofDeletion());
     }
 
     private static NamespaceName parse(String name) throws ChangeRefusedException {

@@ -3,22 +3,27 @@ package io.rollcall.server.admin.namespace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.web.AuditedActions;
+import io.rollcall.server.admin.web.FormEdit;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The fields with which the console creates or configures a namespace. Each field has the name of its
@@ -78,35 +83,60 @@ public record NamespaceForm(
         return values.has(key.name()) || refusal.contains(key.name());
     }
 
-    /**
-     * Returns the submitted fields as a document. A field that is missing, as a disabled one is, keeps its value. An
-     * empty field resets the key if {@code current} has it.
-     */
-    static ObjectNode submitted(Context ctx, NamespaceSettings current) {
-        ObjectNode document = JsonNodeFactory.instance.objectNode();
-        for (NamespaceKey<?> key : NamespaceKey.settings()) {
-            if (!Parameters.formValue(ctx, key.name()).isEmpty()) {
-                document.put(key.name(), Parameters.formValue(ctx, key.name()));
-            }
-            for (NamespaceKey.Part part : key.parts()) {
+    /** Returns the text of each field that the request has. A disabled field is missing. */
+    static Map<String, String> submitted(Context ctx) {
+        return NamespaceKey.settings().stream()
+                .flatMap(NamespaceForm::fieldsOf)
+                .filter(ctx.formParamMap()::containsKey)
                 // Browsers send each line break of a text area as CRLF.
-                String text = Parameters.formValue(ctx, key + "." + part.name()).replace("\r\n", "\n");
-                if (!text.isEmpty()) {
-                    document.withObjectProperty(key.name()).put(part.name(), text);
-                }
+                .collect(Collectors.toMap(
+                        field -> field,
+                        field -> Parameters.formValue(ctx, field).replace("\r\n", "\n")));
+    }
+
+    /** Returns the text of each field for which the settings have a value. */
+    static Map<String, String> fieldsOf(NamespaceSettings settings) {
+        Map<String, String> fields = new HashMap<>();
+        settings.toJson().forEachEntry((key, value) -> {
+            if (value.isObject()) {
+                value.forEachEntry((part, text) -> fields.put(key + "." + part, text.asText()));
+            } else {
+                fields.put(key, value.asText());
             }
-            boolean isSubmitted = ctx.formParamMap().keySet().stream()
-                    .anyMatch(field -> field.equals(key.name()) || field.startsWith(key + "."));
-            if (isSubmitted && !document.has(key.name()) && current.keys().contains(key)) {
-                document.put(key.name(), NamespaceKey.DEFAULT);
-            }
-        }
+        });
+        return fields;
+    }
+
+    private static Stream<String> fieldsOf(NamespaceKey<?> key) {
+        return key.parts().isEmpty()
+                ? Stream.of(key.name())
+                : key.parts().stream().map(part -> key + "." + part.name());
+    }
+
+    /** Returns the fields that are not empty, in the shape of a document. */
+    static ObjectNode toJson(Map<String, String> fields) {
+        ObjectNode document = JsonNodeFactory.instance.objectNode();
+        Maps.filterValues(fields, text -> !text.isEmpty()).forEach((field, text) -> {
+            int dot = field.indexOf('.');
+            ObjectNode parent = dot < 0 ? document : document.withObjectProperty(field.substring(0, dot));
+            parent.put(field.substring(dot + 1), text);
+        });
         return document;
     }
 
-    /** Returns the submitted fields, parsed. See {@link #submitted}. */
-    static NamespaceDocument document(Context ctx, String name, NamespaceSettings current) {
-        return NamespaceDocument.parse(name, submitted(ctx, current), Map.of());
+    /** Returns a document with only the keys that the user has changed. An emptied key is reset. */
+    static NamespaceDocument changes(String name, NamespaceSettings stored, FormEdit edit) {
+        ObjectNode all = toJson(edit.appliedTo(fieldsOf(stored)));
+        ObjectNode document = JsonNodeFactory.instance.objectNode();
+        for (NamespaceKey<?> key : NamespaceKey.settings()) {
+            boolean isChanged = fieldsOf(key).anyMatch(edit.changes()::containsKey);
+            if (isChanged && all.has(key.name())) {
+                document.set(key.name(), all.get(key.name()));
+            } else if (isChanged && stored.keys().contains(key)) {
+                document.put(key.name(), NamespaceKey.DEFAULT);
+            }
+        }
+        return NamespaceDocument.parse(name, document, Map.of());
     }
 
     /** Parses and applies a change. If it is refused, sets the response's status and returns the error message. */

@@ -110,7 +110,8 @@ final class NamespaceJson {
         return new Configuration(
                 new NamespaceFacade(facade).effectiveSettings(record).toJson(),
                 managed == null ? null : document(record, new NamespaceFacade(facade)),
-                managed == null ? null : enrollment(managed, facade, now));
+                managed == null ? null : enrollment(managed, facade, now),
+                new DiskWarnings(facade, name).ofDeletion().orElse(null));
     }
 
     /** Returns the explicitly set keys that the user may set, so that applying them changes nothing. */

@@ -13,6 +13,7 @@ import io.rollcall.server.admin.web.Operation;
 import io.rollcall.server.admin.web.Operation.Done;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
@@ -41,6 +42,9 @@ final class NamespaceOperations {
                 change.restartIdleTime(Viewer.actor(ctx));
             }
             planned = change.apply(Viewer.actor(ctx), isDryRun ? Step.VALIDATE : Step.COMPARE);
+            if (!isDryRun && planned.changes().isEmpty() && planned.needsWrite()) {
+                change.store(Viewer.actor(ctx), planned); // Only the record of the named keys differs.
+            }
         } catch (WriteConflictException e) {
             throw new ConflictResponse(WriteConflictException.MESSAGE);
         } catch (IOException e) {
@@ -112,10 +116,18 @@ final class NamespaceOperations {
     static Operation<Done> clearLeader(NamespaceSummary namespace) {
         String name = namespace.name();
         return Operation.withoutResult(
-                new UserAction("clear-leader", name, name + ", term " + namespace.term()),
-                Role.OPERATOR,
-                name,
-                (gateway, actor, reason) -> new NamespaceFacade(gateway).clearLeader(actor, name, reason));
+                        new UserAction("clear-leader", name, name + ", term " + namespace.term()),
+                        Role.OPERATOR,
+                        name,
+                        (gateway, actor, reason) -> new NamespaceFacade(gateway).clearLeader(actor, name, reason))
+                .skippedIf(gateway -> gateway.summary(name)
+                        .filter(NamespaceOperations::hasNothingToClear)
+                        .map(_ -> new Done()));
+    }
+
+    static boolean hasNothingToClear(NamespaceSummary namespace) {
+        LeaderRegister register = namespace.cluster().state().leader();
+        return register.term() == 0 && register.leader() == null;
     }
 
     /**

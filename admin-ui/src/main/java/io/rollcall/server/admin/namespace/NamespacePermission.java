@@ -6,6 +6,8 @@ import io.rollcall.server.admin.viewer.Delegation;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.web.Operation;
+import io.rollcall.server.base.config.NamespaceKey;
+import io.rollcall.server.base.config.NamespaceKey.Setter;
 import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.change.Administrator;
@@ -62,6 +64,12 @@ final class NamespacePermission {
         return actingTeam()
                 .map(team -> team.id().equals(latest.team()) && latest.kind() == NamespaceKind.MANAGED)
                 .orElse(true);
+    }
+
+    /** Returns whether a permission to apply a document also covers this key. */
+    boolean maySet(NamespaceKey<?> key) {
+        return access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)
+                || key.isSettableBy(delegation.team() == null ? Setter.NAMESPACE : Setter.TEAM);
     }
 
     private Optional<Team> actingTeam() {

@@ -14,7 +14,7 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ApiEquivalent;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.EnrollmentLinks;
-import io.rollcall.server.admin.web.FormVersion;
+import io.rollcall.server.admin.web.FormEdit;
 import io.rollcall.server.admin.web.NamespaceTabs;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
@@ -29,6 +29,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 
 /** Serves a namespace's Settings tab, whose form has one field for each setting. */
@@ -36,10 +37,13 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
     private static final String PATH = "/namespaces/{name}/settings";
 
     /**
+     * @param shown see {@link FormEdit#shown}
      * @param obstacle explains why nobody can use the form, or is empty
      * @param delay explains that running nodes still have a longer timeout than the saved one (T1), or is empty
+     * @param diskWarning names the members with disks, to which {@code when-empty} does not apply, or is empty
      */
-    public record Model(NamespaceForm form, String version, String csrf, String obstacle, String delay) {}
+    public record Model(
+            NamespaceForm form, String shown, String csrf, String obstacle, String delay, String diskWarning) {}
 
     /**
      * The model of the cards beside the form. Unlike the form, they are refreshed while the page is open.
@@ -57,7 +61,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
             Instant now) {
 
         public boolean mayClearLeader() {
-            return mayReset && (summary.term() > 0 || summary.leader().isPresent());
+            return mayReset && !NamespaceOperations.hasNothingToClear(summary);
         }
     }
 
@@ -66,19 +70,15 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         routes.post(PATH, this::submit);
     }
 
-    /**
-     * Returns a value that changes with the namespace's settings. The form submits this value, and is refused if
-     * somebody else has changed the settings since it was loaded.
-     */
-    private static String version(NamespaceRecord namespace) {
-        return namespace.id() + "-"
-                + Integer.toHexString(namespace.settings().toJson().toString().hashCode());
+    private static FormEdit edit(Context ctx, NamespaceRecord namespace) {
+        return FormEdit.of(ctx, NamespaceForm.fieldsOf(namespace.settings()), NamespaceForm.submitted(ctx));
     }
 
     private void submit(Context ctx) {
         NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
-        if (FormVersion.isStale(ctx, version(namespace))) {
-            show(ctx.status(HttpStatus.CONFLICT), FormVersion.INPUT_KEPT);
+        FormEdit edit = edit(ctx, namespace);
+        if (edit.conflict().isPresent()) {
+            show(ctx.status(HttpStatus.CONFLICT), edit.conflict().get());
             return;
         }
         NamespaceFacade namespaces = new NamespaceFacade(Viewer.of(ctx).facade());
@@ -86,7 +86,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                         ctx,
                         actions,
                         () -> namespaces.update(
-                                namespace, NamespaceForm.document(ctx, namespace.name(), namespace.settings())))
+                                namespace, NamespaceForm.changes(namespace.name(), namespace.settings(), edit)))
                 .ifPresentOrElse(
                         refusal -> show(ctx, refusal),
                         () -> ctx.redirect(
@@ -98,13 +98,14 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
         NamespaceFacade namespaces = new NamespaceFacade(viewer.facade());
         NamespaceRecord namespace = viewer.record(ctx.pathParam("name"));
         boolean isImported = namespace.source() == NamespaceRecord.Source.FILE;
+        Map<String, String> stored = NamespaceForm.fieldsOf(namespace.settings());
         NamespaceForm form = new NamespaceForm(
                 NamespaceKey.settingsOf(namespace.kind()).stream()
                         .filter(key ->
                                 !key.isFixed() || namespace.settings().keys().contains(key))
                         .toList(),
                 key -> !isImported && !key.isFixed() && namespaces.maySet(namespace, key),
-                namespace.settings().toJson().setAll(NamespaceForm.submitted(ctx, namespace.settings())),
+                NamespaceForm.toJson(edit(ctx, namespace).appliedTo(stored)),
                 namespaces.defaults(namespace.kind()),
                 namespaces.derivedTimeouts(namespace.kind()),
                 namespaces.quotas(namespace.name()),
@@ -114,7 +115,14 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                         + namespaces.howToChangeImported() + "."
                 : "";
         Model model = new Model(
-                form, version(namespace), PageUser.of(ctx).orElseThrow().csrf(), obstacle, delay(viewer, namespace));
+                form,
+                FormEdit.shown(stored),
+                PageUser.of(ctx).orElseThrow().csrf(),
+                obstacle,
+                delay(viewer, namespace),
+                new DiskWarnings(viewer.facade(), namespace.name())
+                        .ofWhenEmpty()
+                        .orElse(""));
         pages.renderLive(ctx, () -> view(viewer, namespace.name()), "namespace/settings.jte", model);
     }
 

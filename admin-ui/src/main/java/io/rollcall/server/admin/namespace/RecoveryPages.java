@@ -15,7 +15,11 @@ public record RecoveryPages(ActionPage page) {
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}/clear-leader", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
-            page.show(ctx, clearLeaderForm(namespace), NamespaceOperations.clearLeader(namespace));
+            page.showUnlessDone(
+                    ctx,
+                    clearLeaderForm(namespace),
+                    NamespaceOperations.clearLeader(namespace),
+                    "The cluster has neither a leader nor a term, so there is nothing to clear.");
         });
         routes.post("/namespaces/{name}/clear-leader", ctx -> {
             NamespaceSummary namespace = namespace(ctx);

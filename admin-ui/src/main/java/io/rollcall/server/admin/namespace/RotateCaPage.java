@@ -56,7 +56,7 @@ public record RotateCaPage(ActionPage page, Clock clock) {
                                 "Nodes keep their sessions and need no action. A rotation cannot be canceled."),
                         "Rotate CA",
                         EnrollmentLinks.settings(name));
-        return form.withVersion(namespace.caVersion(now) + namespace.id());
+        return form.withVersion(namespace.caVersion(now));
     }
 
     private static ManagedNamespace namespace(Context ctx) {

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.namespace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.Context;
+import io.rollcall.server.admin.web.FormEdit;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.NamespaceDocument;
@@ -32,23 +33,44 @@ public record TrustForm(Map<String, String> values, Set<String> storedFiles, Set
     private static final Pattern URL = Pattern.compile("[a-zA-Z]++://\\S*+");
 
     /**
-     * Returns the form with the request's input. A field that the request lacks has the stored value.
+     * Returns the form with the user's changes. Every other field has the stored value.
      *
      * @param stored null for a new namespace
      */
     static TrustForm of(Context ctx, @Nullable StoredTrust stored) {
         Map<String, String> values = new HashMap<>(stored == null ? Map.of() : stored.options());
+        values.putAll(edit(ctx, stored).changes());
+        values.values().removeIf(String::isEmpty);
+        return new TrustForm(
+                values, stored == null ? Set.of() : stored.files().keySet(), Set.copyOf(ctx.formParams("remove")));
+    }
+
+    static FormEdit edit(Context ctx, @Nullable StoredTrust stored) {
+        Map<String, String> submitted = new HashMap<>();
         for (NamespaceKey<?> key : NamespaceKey.trustKeys()) {
             String text = ctx.formParam(key.name());
             // The key set is required, so an empty field keeps its URL, as it would keep its file.
             if (text != null && !(isFile(key) && InputText.trim(text).isEmpty())) {
                 // Browsers send each line break of a text area as CRLF.
-                values.put(key.name(), InputText.trim(text).replace("\r\n", "\n"));
+                submitted.put(key.name(), InputText.trim(text).replace("\r\n", "\n"));
+            } else if (ctx.formParams("remove").contains(key.name())
+                    && !key.name().equals(ExternalTrust.JWKS)) {
+                submitted.put(key.name(), "");
             }
         }
-        values.values().removeIf(String::isEmpty);
-        return new TrustForm(
-                values, stored == null ? Set.of() : stored.files().keySet(), Set.copyOf(ctx.formParams("remove")));
+        return FormEdit.of(ctx, stored == null ? Map.of() : fieldsOf(stored), submitted);
+    }
+
+    /** Returns the stored options, and a text that identifies each stored file. */
+    static Map<String, String> fieldsOf(StoredTrust stored) {
+        Map<String, String> fields = new HashMap<>(stored.options());
+        stored.files().forEach((key, file) -> fields.put(key, "the file " + file.id()));
+        return fields;
+    }
+
+    /** Returns whether a refusal offers to save the trust anyway (I3). */
+    public static boolean asksForForce(String refusal) {
+        return refusal.contains(ExternalTrust.FORCE + ":");
     }
 
     /** Returns the keys that always have a field. */

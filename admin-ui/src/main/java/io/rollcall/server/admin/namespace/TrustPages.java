@@ -12,18 +12,18 @@ import io.rollcall.server.admin.trust.TrustFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.EnrollmentLinks;
-import io.rollcall.server.admin.web.FormVersion;
+import io.rollcall.server.admin.web.FormEdit;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Pages;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.NamespaceKind;
-import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Serves the forms that create a namespace with an external CA, and that change what it trusts. Both are for
@@ -36,12 +36,7 @@ public record TrustPages(Pages pages, AuditedActions actions) {
     public record Creation(String name, String trustDomain, TrustForm trust, NamespaceForm settings, String csrf) {}
 
     /** @param refusal the error message for a refused submission, or empty */
-    public record Update(String name, TrustForm trust, String version, String refusal, String csrf) {
-        /** Returns whether the update weakens the trust, so that the user has to confirm it (I3). */
-        public boolean asksForForce() {
-            return refusal.contains(ExternalTrust.FORCE + ":");
-        }
-    }
+    public record Update(String name, TrustForm trust, String shown, String refusal, String csrf) {}
 
     public void register(RoutesConfig routes) {
         routes.before(
@@ -55,7 +50,7 @@ public record TrustPages(Pages pages, AuditedActions actions) {
 
     private void create(Context ctx) {
         String name = Parameters.formValue(ctx, "name");
-        ObjectNode settings = NamespaceForm.submitted(ctx, NamespaceSettings.NONE);
+        ObjectNode settings = NamespaceForm.toJson(NamespaceForm.submitted(ctx));
         CreateNamespacePage.create(
                 ctx,
                 actions,
@@ -75,8 +70,9 @@ public record TrustPages(Pages pages, AuditedActions actions) {
 
     private void update(Context ctx) throws ChangeRefusedException {
         NamespaceRecord namespace = editable(ctx);
-        if (FormVersion.isStale(ctx, version(namespace))) {
-            showUpdate(ctx.status(HttpStatus.CONFLICT), FormVersion.INPUT_KEPT);
+        Optional<String> conflict = TrustForm.edit(ctx, namespace.external()).conflict();
+        if (conflict.isPresent()) {
+            showUpdate(ctx.status(HttpStatus.CONFLICT), conflict.get());
             return;
         }
         NamespaceFacade namespaces = new NamespaceFacade(Viewer.of(ctx).facade());
@@ -104,7 +100,7 @@ public record TrustPages(Pages pages, AuditedActions actions) {
         Update model = new Update(
                 namespace.name(),
                 TrustForm.of(ctx, namespace.external()),
-                version(namespace),
+                FormEdit.shown(TrustForm.fieldsOf(Objects.requireNonNull(namespace.external()))),
                 refusal,
                 PageUser.of(ctx).orElseThrow().csrf());
         pages.renderStatic(ctx, "Trust of " + namespace.name(), "namespaces", "namespace/retrust.jte", model);
@@ -119,10 +115,5 @@ public record TrustPages(Pages pages, AuditedActions actions) {
                     + new NamespaceFacade(Viewer.of(ctx).facade()).howToChangeImported() + ".");
         }
         return namespace;
-    }
-
-    private static String version(NamespaceRecord namespace) {
-        return namespace.id() + "-"
-                + Objects.requireNonNull(namespace.external()).id();
     }
 }

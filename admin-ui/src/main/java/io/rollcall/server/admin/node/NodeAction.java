@@ -48,15 +48,20 @@ public enum NodeAction {
     }
 
     /**
-     * Throws if the node's state does not allow this action: only a registered node can be evicted, and only a node
-     * without a lease can be removed. The registry repeats this check when it makes the change.
+     * Throws if the node's state does not allow this action: only a registered node can be evicted, only a node
+     * without a lease can be removed, and a node with an external CA must be connected to be revoked. The change itself
+     * repeats this check.
      */
-    void requireApplicable(String namespace, NodeRow row) throws ChangeRefusedException {
+    void requireApplicable(AdminFacade gateway, String namespace, NodeRow row) throws ChangeRefusedException {
         if (this == EVICT && row.registration().isEmpty()) {
             throw new NotFoundResponse(row.identity() + " is not registered in " + namespace + ".");
         }
         if (this == REMOVE && row.holdsLease()) {
             throw new ChangeRefusedException(Refusal.NODES_RUNNING.name(), RemoveStoppedNode.stillRunning(row.label()));
+        }
+        OptionalInt node = row.identity().nodeId();
+        if (this == REVOKE && gateway.managed(namespace).isEmpty() && node.isPresent()) {
+            requireCertificates(gateway, namespace, node.getAsInt());
         }
     }
 
@@ -140,6 +145,15 @@ public enum NodeAction {
 
     private static void blockCertificates(AdminFacade gateway, Actor actor, String namespace, int node, String reason)
             throws IOException, ChangeRefusedException {
+        Set<MemberCertificate> certificates = requireCertificates(gateway, namespace, node);
+        new SecurityFacade(gateway).blocks().forEach(block -> certificates.remove(block.certificate()));
+        for (MemberCertificate certificate : certificates) {
+            new SecurityFacade(gateway).block(actor, certificate, reason);
+        }
+    }
+
+    private static Set<MemberCertificate> requireCertificates(AdminFacade gateway, String namespace, int node)
+            throws ChangeRefusedException {
         Set<MemberCertificate> certificates = new NodeFacade(gateway)
                 .report(namespace, node).stream()
                         .flatMap(report -> report.connections().stream())
@@ -151,10 +165,7 @@ public enum NodeAction {
                     + " certificate is unknown; revoke the certificate at its CA, or enter its serial number on the"
                     + " console's Security page");
         }
-        new SecurityFacade(gateway).blocks().forEach(block -> certificates.remove(block.certificate()));
-        for (MemberCertificate certificate : certificates) {
-            new SecurityFacade(gateway).block(actor, certificate, reason);
-        }
+        return certificates;
     }
 
     /** Returns the node ID to put into an audit record, or an empty string if the identity is not a node. */

@@ -68,7 +68,7 @@ public record NodeActions(AuditedActions actions, Ticker ticker, Clock clock) {
     public ActionForm preview(Context ctx, NodeAction action, List<NodeRow> rows) throws ChangeRefusedException {
         String namespace = ctx.pathParam("name");
         for (NodeRow row : rows) {
-            action.requireApplicable(namespace, row);
+            action.requireApplicable(Viewer.of(ctx).facade(), namespace, row);
         }
         return NodeActionPreview.of(Viewer.of(ctx), namespace, action, rows, clock.instant());
     }

@@ -82,6 +82,11 @@ public record NodeModel(
         return access.allows(Role.ADMINISTRATOR, namespace);
     }
 
+    /** Returns whether the gateway knows what to revoke. It learns an external certificate only from a connection. */
+    public boolean hasKnownCredentials() {
+        return isManaged || report.filter(node -> !node.connections().isEmpty()).isPresent();
+    }
+
     /** Returns a node's name as it appears in events, such as {@code alpha/node/7}. */
     static String member(String namespace, int id) {
         return namespace + "/node/" + id;

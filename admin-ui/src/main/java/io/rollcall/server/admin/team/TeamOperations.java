@@ -33,11 +33,16 @@ public record TeamOperations(RoleHolders roleHolders) {
 
     public Operation<Done> configure(Team seen, int maxNamespaces) {
         return Operation.withoutResult(
-                AccountChange.CONFIGURE_TEAM.action(
-                        seen.name() + ": max-namespaces " + maxNamespaces + " (was " + seen.maxNamespaces() + ")"),
-                Role.ADMINISTRATOR,
-                NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> new TeamFacade(gateway).setMaxNamespaces(actor, seen, maxNamespaces));
+                        AccountChange.CONFIGURE_TEAM.action(seen.name() + ": max-namespaces " + maxNamespaces + " (was "
+                                + seen.maxNamespaces() + ")"),
+                        Role.ADMINISTRATOR,
+                        NamespaceName.GATEWAY,
+                        (gateway, actor, reason) ->
+                                new TeamFacade(gateway).setMaxNamespaces(actor, seen, maxNamespaces))
+                .skippedIf(gateway -> gateway.teams().stream()
+                        .filter(team -> team.id().equals(seen.id()) && team.maxNamespaces() == maxNamespaces)
+                        .findAny()
+                        .map(_ -> new Done()));
     }
 
     public Operation<Done> delete(Team seen) {

@@ -18,7 +18,7 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.ActionForm;
 import io.rollcall.server.admin.web.ActionPage;
-import io.rollcall.server.admin.web.FormVersion;
+import io.rollcall.server.admin.web.FormEdit;
 import io.rollcall.server.admin.web.Operation;
 import io.rollcall.server.admin.web.PageUser;
 import io.rollcall.server.admin.web.Parameters;
@@ -30,6 +30,7 @@ import io.rollcall.text.ActionWarnings;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -73,7 +74,12 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
             List<NamespaceDeletion.Entry> deletions,
             String deleted,
             boolean mayManage,
-            Form form) {}
+            Form form) {
+        /** See {@link FormEdit#shown}. */
+        public String shown() {
+            return FormEdit.shown(fieldsOf(team));
+        }
+    }
 
     public void register(RoutesConfig routes) {
         routes.get("/teams", ctx -> showList(ctx, ""));
@@ -104,11 +110,18 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
 
     private void configure(Context ctx) {
         Team team = managed(ctx);
-        if (FormVersion.isStale(ctx, team.id())) {
-            show(ctx.status(HttpStatus.CONFLICT), FormVersion.INPUT_KEPT);
-            return;
+        FormEdit edit = FormEdit.of(ctx, fieldsOf(team), Map.of(MAXIMUM, Parameters.formValue(ctx, MAXIMUM)));
+        if (edit.conflict().isPresent()) {
+            show(ctx.status(HttpStatus.CONFLICT), edit.conflict().get());
+        } else if (edit.changes().isEmpty()) {
+            ctx.redirect("/teams/" + team.name(), HttpStatus.SEE_OTHER);
+        } else {
+            submit(ctx, team.name(), maximum -> operations.configure(team, maximum), this::show);
         }
-        submit(ctx, team.name(), maximum -> operations.configure(team, maximum), this::show);
+    }
+
+    private static Map<String, String> fieldsOf(Team team) {
+        return Map.of(MAXIMUM, Integer.toString(team.maxNamespaces()));
     }
 
     private void submit(
@@ -206,10 +219,6 @@ public record TeamPages(TeamOperations operations, ActionPage page) {
 
     private static ActionForm deletionForm(Team team) {
         return new ActionForm(
-                        "Delete the team " + team.name() + "?",
-                        ActionWarnings.OF_DELETING_A_TEAM,
-                        "Delete team",
-                        "/teams")
-                .withVersion(team.id());
+                "Delete the team " + team.name() + "?", ActionWarnings.OF_DELETING_A_TEAM, "Delete team", "/teams");
     }
 }

@@ -12,6 +12,7 @@ import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -44,6 +45,11 @@ public record Viewer(Administrator administrator, AdminFacade facade, BooleanSup
     public static boolean isGlobalAdministrator(Context ctx) {
         return ctx.attribute(ATTRIBUTE) instanceof Viewer viewer
                 && viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+    }
+
+    /** Like {@link #of}, but returns empty if the request has no viewer. */
+    public static Optional<Viewer> find(Context ctx) {
+        return Optional.ofNullable(ctx.attribute(ATTRIBUTE));
     }
 
     /** Returns the user or API client that requests a change. */

@@ -4,7 +4,6 @@ package io.rollcall.server.admin.web;
  * The model of a confirmation page.
  *
  * @param csrf the session's CSRF token
- * @param namespaceId the ID of the namespace that the page describes, or empty if there is none
  * @param concernsNamespace whether the action will appear in a namespace's events. If so, the namespace's users can
  *     read the reason that this user enters.
  * @param reason the text to prefill in the reason field when the form is shown again after a refused submission
@@ -12,10 +11,4 @@ package io.rollcall.server.admin.web;
  * @param obstacle the reason why this user cannot submit the form, or empty if there is none
  */
 public record ActionModel(
-        ActionForm form,
-        String csrf,
-        String namespaceId,
-        boolean concernsNamespace,
-        String reason,
-        String refusal,
-        String obstacle) {}
+        ActionForm form, String csrf, boolean concernsNamespace, String reason, String refusal, String obstacle) {}

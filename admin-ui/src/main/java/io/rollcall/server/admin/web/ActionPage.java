@@ -6,7 +6,6 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
-import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,6 +27,17 @@ public record ActionPage(Pages pages, AuditedActions actions) {
         render(ctx, form, "", "", obstacle);
     }
 
+    /** Like {@link #show}, but shows {@code ifDone} instead of the form if the operation would change nothing. */
+    public void showUnlessDone(Context ctx, ActionForm form, Operation<?> operation, String ifDone) {
+        Viewer viewer = Viewer.of(ctx);
+        if (operation.isPermittedFor(viewer.access())
+                && operation.shortcut().apply(viewer.facade()).isPresent()) {
+            showObstacle(ctx, form, ifDone);
+        } else {
+            show(ctx, form, operation);
+        }
+    }
+
     /** Shows why the user cannot perform the form's action. */
     public void showObstacle(Context ctx, ActionForm form, String obstacle) {
         render(ctx, form, "", "", obstacle);
@@ -35,14 +45,6 @@ public record ActionPage(Pages pages, AuditedActions actions) {
 
     private void show(Context ctx, ActionForm form, String reason, String refusal) {
         render(ctx, form, reason, refusal, "");
-    }
-
-    /** Returns the ID of the namespace in the path, which differs between namespaces that have had the same name. */
-    private static String namespaceId(Context ctx) {
-        return Optional.ofNullable(ctx.pathParamMap().get("name"))
-                .flatMap(Viewer.of(ctx).facade()::record)
-                .map(NamespaceRecord::id)
-                .orElse("");
     }
 
     private void render(Context ctx, ActionForm form, String reason, String refusal, String obstacle) {
@@ -57,7 +59,7 @@ public record ActionPage(Pages pages, AuditedActions actions) {
                 form.button(),
                 active,
                 "action.jte",
-                new ActionModel(form, csrf, namespaceId(ctx), concernsNamespace, reason, refusal, obstacle));
+                new ActionModel(form, csrf, concernsNamespace, reason, refusal, obstacle));
     }
 
     /**
@@ -82,16 +84,6 @@ public record ActionPage(Pages pages, AuditedActions actions) {
         Optional<String> problem = Reasons.problem(reason);
         if (problem.isPresent()) {
             refuse(ctx, form, problem.get());
-            return;
-        }
-        String namespaceId = ctx.formParam("namespace_id");
-        if (namespaceId != null && !namespaceId.equals(namespaceId(ctx))) {
-            show(
-                    ctx.status(HttpStatus.CONFLICT),
-                    form,
-                    reason,
-                    "Nothing was changed, because the form was for an earlier"
-                            + " namespace of this name, which has been deleted. The form below is for the present one.");
             return;
         }
         if (FormVersion.isStale(ctx, form.version())) {

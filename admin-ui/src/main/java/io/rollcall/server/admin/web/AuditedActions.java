@@ -9,6 +9,7 @@ import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.admin.ApiHeaders;
 import io.rollcall.server.access.https.limits.LimitExceededException;
 import io.rollcall.server.admin.CallerNames;
 import io.rollcall.server.admin.ConsoleAudit;
@@ -31,6 +32,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,6 +95,16 @@ public final class AuditedActions {
     public <T> T perform(Context ctx, Operation<T> operation, String reason) throws ChangeRefusedException {
         requireRole(ctx, operation);
         Viewer viewer = Viewer.of(ctx);
+        // Another gateway may just have made the change that this operation is meant to undo.
+        Optional<T> present = operation
+                .shortcut()
+                .apply(viewer.facade())
+                .filter(_ -> viewer.facade().catchUp())
+                .flatMap(_ -> operation.shortcut().apply(viewer.facade().refreshed()));
+        if (present.isPresent()) {
+            ctx.header(ApiHeaders.UNCHANGED, "true");
+            return present.get();
+        }
         Team team = operation.delegation().team();
         if (team != null) {
             // Limit the rate for the whole team as well as for the user. A team can create and delete namespaces, and
@@ -216,7 +228,7 @@ public final class AuditedActions {
     private <T, E extends Exception> T execute(
             Context ctx, Sender sender, UserAction recorded, UserAction requested, Action<T, E> action) throws E {
         limitRate(ctx, sender, recorded, CallerNames.principal(sender.user()), "you have");
-        return recordAndExecute(sender, recorded, requested, action);
+        return recordAndExecute(ctx, sender, recorded, requested, action);
     }
 
     /**
@@ -229,15 +241,16 @@ public final class AuditedActions {
         Viewer viewer = Viewer.of(ctx);
         UserAction action = recorded(viewer, operation, reason).chargedTo(mainTeam(viewer));
         return recordAndExecute(
-                sender(ctx), action, action, () -> operation.effect().apply(viewer.facade(), actor, reason));
+                ctx, sender(ctx), action, action, () -> operation.effect().apply(viewer.facade(), actor, reason));
     }
 
     /** @param requested the action as it was requested, whose namespace may not exist yet */
     private <T, E extends Exception> T recordAndExecute(
-            Sender sender, UserAction recorded, UserAction requested, Action<T, E> action) throws E {
+            Context ctx, Sender sender, UserAction recorded, UserAction requested, Action<T, E> action) throws E {
         try (RunningAction running = record(sender, recorded)) {
             try {
                 T result = action.execute();
+                FormSubmissions.markUsed(ctx);
                 if (requested.name().equals(UserAction.CREATE_NAMESPACE)) {
                     running.created(new NamespaceName(requested.namespace()));
                 }
@@ -255,10 +268,14 @@ public final class AuditedActions {
                 withFields(log.atError(), recorded)
                         .setCause(e)
                         .log("The store did not confirm the action {} of user {}", recorded.name(), sender.user());
+                FormSubmissions.markUsed(ctx);
                 running.failed(FailureCause.OUTCOME_UNKNOWN, UNCONFIRMED);
                 throw new ServiceUnavailableResponse(UNCONFIRMED);
             } catch (Exception e) {
                 FailureCause cause = causeOf(e);
+                if (cause != FailureCause.REFUSED) {
+                    FormSubmissions.markUsed(ctx);
+                }
                 running.failed(cause, cause == FailureCause.INTERNAL_ERROR ? SEE_LOG : String.valueOf(e.getMessage()));
                 throw e;
             }

@@ -26,6 +26,17 @@ public record ErrorPages(Pages pages) {
             }
             respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception));
         });
+        routes.exception(OutdatedFormResponse.class, (refusal, ctx) -> {
+            HttpStatus status = HttpStatus.forStatus(refusal.getStatus());
+            String message = String.valueOf(refusal.getMessage());
+            if (Problem.isJson(ctx)) {
+                Problem.json(ctx, status, message);
+            } else {
+                pages.renderError(
+                        ctx.status(status),
+                        new ErrorReport(status.getCode(), "The form is out of date", message, FormOrigin.pageOf(ctx)));
+            }
+        });
         routes.exception(ChangeRefusedException.class, (refusal, ctx) -> {
             String message = String.valueOf(refusal.getMessage());
             HttpStatus status = refusal.reason().equals(ChangeRefusedException.NOT_FOUND)
@@ -53,7 +64,7 @@ public record ErrorPages(Pages pages) {
             Problem.json(ctx, status, message);
         } else {
             ctx.status(status);
-            pages.renderError(ctx, new ErrorReport(status.getCode(), heading(status), message));
+            pages.renderError(ctx, new ErrorReport(status.getCode(), heading(status), message, ""));
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 public final class FormSubmissions {
     private static final String FIELD = "form_id";
     private static final String CLAIMED = "rollcall.form";
+    private static final String USED = "rollcall.form.used";
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int ID_LENGTH = newId().length();
 
@@ -78,14 +79,19 @@ public final class FormSubmissions {
         }
     }
 
+    /** Records that the request has made a change, or may have made one. */
+    static void markUsed(Context ctx) {
+        ctx.attribute(USED, true);
+    }
+
     private void recordResult(Context ctx) {
         Key key = ctx.attribute(CLAIMED);
         if (key == null) {
             return;
         }
         String redirect = ctx.res().getHeader(Header.LOCATION);
-        if (ctx.status().isClientError()) {
-            submitted.invalidate(key); // The form was refused, so the user may submit it again.
+        if (ctx.status().isClientError() || (ctx.status().isServerError() && ctx.attribute(USED) == null)) {
+            submitted.invalidate(key); // The form has changed nothing, so the user may submit it again.
         } else if (redirect != null) {
             submitted.put(key, redirect.replaceFirst("#.*", "")); // A fragment would repeat a message of success.
         }

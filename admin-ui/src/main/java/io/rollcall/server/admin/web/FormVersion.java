@@ -9,10 +9,6 @@ import io.rollcall.server.store.records.WriteConflictException;
  * loaded. Like HTTP's {@code If-Match} header, the field is optional.
  */
 public final class FormVersion {
-    /** The refusal of a stale form that is shown again with what the user has typed. */
-    public static final String INPUT_KEPT = WriteConflictException.MESSAGE
-            + " The form below has your input, and saving it again replaces the other change.";
-
     private FormVersion() {}
 
     /** Returns whether the form was loaded for a version other than the current one. */

@@ -9,6 +9,8 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A change that a user can request on a page or through the API. The page and the API route both pass this record to
@@ -23,12 +25,29 @@ import java.io.IOException;
  * @param scope the namespace in which the user needs the role, or {@link NamespaceName#GATEWAY} for all namespaces
  * @param delegation whether a user who lacks the role in {@code scope} may still perform the operation, as an
  *     administrator of the namespace's team
+ * @param shortcut returns the result if the state is already what the operation would make it. The operation is then
+ *     neither recorded nor applied
  * @param <T> the type of the result
  */
-public record Operation<T>(UserAction action, Role role, String scope, Delegation delegation, Effect<T> effect) {
+public record Operation<T>(
+        UserAction action,
+        Role role,
+        String scope,
+        Delegation delegation,
+        Effect<T> effect,
+        Function<AdminFacade, Optional<T>> shortcut) {
+
+    public Operation(UserAction action, Role role, String scope, Delegation delegation, Effect<T> effect) {
+        this(action, role, scope, delegation, effect, _ -> Optional.empty());
+    }
 
     public Operation(UserAction action, Role role, String scope, Effect<T> effect) {
         this(action, role, scope, Delegation.NONE, effect);
+    }
+
+    /** Returns a copy with the given {@link #shortcut}. */
+    public Operation<T> skippedIf(Function<AdminFacade, Optional<T>> isAlreadyDone) {
+        return new Operation<>(action, role, scope, delegation, effect, isAlreadyDone);
     }
 
     /** Returns whether these roles permit the operation, directly or through the namespace's team. */

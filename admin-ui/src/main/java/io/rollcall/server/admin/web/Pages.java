@@ -26,6 +26,7 @@ public final class Pages {
     private final TemplateEngine templates = TemplateEngine.createPrecompiled(
             null, ContentType.Html, Pages.class.getClassLoader(), "io.rollcall.server.admin.jte");
     private final Assets assets;
+    private final Subjects subjects;
     private final Freshness freshness;
     private final boolean isClustered;
     private final Duration eventInterval;
@@ -40,12 +41,14 @@ public final class Pages {
      */
     public Pages(
             Assets assets,
+            Subjects subjects,
             Freshness freshness,
             boolean isClustered,
             Duration eventInterval,
             ToLongFunction<RoleBindings> tick) {
         this.eventInterval = eventInterval;
         this.assets = assets;
+        this.subjects = subjects;
         this.freshness = freshness;
         this.isClustered = isClustered;
         this.refreshes = new RefreshHandler(tick);
@@ -102,7 +105,7 @@ public final class Pages {
             parameters.put("revision", rendered.revision().content());
             parameters.put("api", rendered.api().content());
             parameters.put("content", rendered.content(privateSection));
-            ctx.html(render("layout.jte", parameters));
+            sendPage(ctx, parameters);
         }
     }
 
@@ -119,7 +122,7 @@ public final class Pages {
             Context ctx, String title, String active, ApiEquivalent api, String template, Object model) {
         Map<String, Object> parameters = staticPage(ctx, title, active, template, model);
         parameters.put("api", api(Viewer.of(ctx).facade(), api).content());
-        ctx.html(render("layout.jte", parameters));
+        sendPage(ctx, parameters);
     }
 
     /** Renders a page without the navigation bar, for users who are not signed in. */
@@ -142,7 +145,7 @@ public final class Pages {
      * highlight.
      */
     public void renderStatic(Context ctx, String title, String active, String template, Object model) {
-        ctx.html(render("layout.jte", staticPage(ctx, title, active, template, model)));
+        sendPage(ctx, staticPage(ctx, title, active, template, model));
     }
 
     /**
@@ -156,6 +159,10 @@ public final class Pages {
         parameters.put("banner", banner().content());
         parameters.put("content", (Content) output -> templates.render(template, model, output));
         return parameters;
+    }
+
+    private void sendPage(Context ctx, Map<String, Object> parameters) {
+        ctx.html(FormOrigin.render(ctx, subjects, () -> render("layout.jte", parameters)));
     }
 
     private RenderedView render(AdminFacade facade, View view) {

@@ -59,7 +59,7 @@ public record StaleStateFilter(Freshness freshness, Pages pages, List<Monitoring
             if (ctx.method().equals(HandlerType.GET)) {
                 ctx.header("Refresh", RETRY_SECONDS); // The browser returns to the page once the gateway has recovered.
             }
-            pages.renderError(ctx, new ErrorReport(status.getCode(), "Gateway out of date", BEHIND_MESSAGE));
+            pages.renderError(ctx, new ErrorReport(status.getCode(), "Gateway out of date", BEHIND_MESSAGE, ""));
         }
     }
 }

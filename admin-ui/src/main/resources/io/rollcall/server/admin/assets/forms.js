@@ -34,6 +34,16 @@
     }
   });
 
+  // The fragment #saved shows a message of success. It must not stand above later input, or return with Back.
+  function hideSaved() {
+    document.getElementById('saved')?.setAttribute('hidden', '');
+  }
+  addEventListener('pageshow', () => {
+    if (location.hash === '#saved') history.replaceState(history.state, '', location.pathname + location.search);
+  });
+  document.addEventListener('input', hideSaved);
+  addEventListener('pagehide', hideSaved);
+
   // Back may restore the page as it was before the submission, with an outdated state and a used form ID. A page
   // without live updates is outdated even without a submission.
   addEventListener('pageshow', (event) => {

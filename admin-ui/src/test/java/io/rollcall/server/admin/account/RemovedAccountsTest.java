@@ -11,6 +11,7 @@ import io.rollcall.server.tenant.change.Revocation;
 import io.rollcall.server.tenant.incident.ObservedTime.Span;
 import io.rollcall.server.tenant.restore.CarryOver;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -113,7 +114,7 @@ class RemovedAccountsTest {
     }
 
     private CarryOver restore(RecordSet previous) {
-        CarryOver carryOver = new CarryOver(backup.toList(), previous.toList(), NOW);
+        CarryOver carryOver = new CarryOver(backup.toList(), previous.toList(), Duration.ofHours(1), NOW);
         new RemovedAccounts(carryOver, new SecureRandom()).apply();
         return carryOver;
     }
@@ -130,7 +131,7 @@ class RemovedAccountsTest {
     }
 
     private static Account account(String name, RoleBindings access) {
-        return new Account(name, access, "hash", "1", "1", null, null, null, null);
+        return new Account(name, null, access, "hash", "1", "1", null, null, null, null);
     }
 
     private static ApiToken token() {

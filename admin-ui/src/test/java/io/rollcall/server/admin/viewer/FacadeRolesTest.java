@@ -75,7 +75,8 @@ class FacadeRolesTest {
             NamespaceRecord.Source.API,
             NamespaceSettings.NONE,
             null,
-            new StoredTrust(Map.of(), Map.of()));
+            new StoredTrust(Map.of(), Map.of()),
+            null);
     private static final Map<Class<?>, Object> ARGUMENTS = Map.ofEntries(
             Map.entry(String.class, "alpha"),
             Map.entry(Actor.class, ANA),

@@ -271,6 +271,9 @@ public final class ApiTokenCommand {
             RevokedToken preview =
                     api.preview(path, new TokenRevocation(owner, null, keepsCredentials, true), RevokedToken.class);
             List<String> consequences = new ArrayList<>(List.of(ActionWarnings.OF_REVOKING_AN_API_TOKEN));
+            if (preview.signedOutUser() != null) {
+                consequences.add(ActionWarnings.ofSigningOut(preview.signedOutUser()));
+            }
             if (confirmation.isInteractive()) {
                 preview.revoked()
                         .forEach(credential -> consequences.add(describe(credential) + " will be revoked too."));

@@ -45,9 +45,12 @@ public final class ClusterCommand {
             api.get(path("status"), Status.class); // Fails for an unknown namespace before the user is asked.
             confirmation.require(
                     output, "Clear the leader and term of " + namespace + "?", ActionWarnings.OF_CLEARING_THE_LEADER);
-            api.send("POST", path("clear-leader"), new Request.Reason(reason));
+            boolean isChanged = api.perform(path("clear-leader"), new Request.Reason(reason));
             output.print(
-                    Map.of("namespace", namespace, "cleared", true), "leader and term of " + namespace + " cleared");
+                    Map.of("namespace", namespace, "cleared", true, "changed", isChanged),
+                    isChanged
+                            ? "leader and term of " + namespace + " cleared"
+                            : namespace + " has no leader or term, so nothing was changed");
         }
     }
 
@@ -94,8 +97,10 @@ public final class ClusterCommand {
 
         @Override
         protected void run(AdminClient api) {
-            api.send("POST", path("unmute"), new Request.Reason(reason));
-            output.print(Json.object().put("namespace", namespace).putNull("mute"), namespace + " is now unmuted");
+            boolean isChanged = api.perform(path("unmute"), new Request.Reason(reason));
+            output.print(
+                    Json.object().put("namespace", namespace).putNull("mute").put("changed", isChanged),
+                    namespace + (isChanged ? " is now unmuted" : " is not muted, so nothing was changed"));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.rollcall.cli.connection;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.rollcall.admin.ApiHeaders;
 import io.rollcall.admin.Request;
 import io.rollcall.cli.output.AdminException;
 import io.rollcall.cli.output.ExitCode;
@@ -84,6 +85,10 @@ public final class AdminClient implements AutoCloseable {
     private long idleSince;
     private boolean hasWarned;
     private Duration age = Duration.ZERO;
+    private boolean wasUnchanged;
+
+    /** What the last read was about. The user may confirm a change long after it, so the change names this subject. */
+    private @Nullable String subject;
 
     /** @param timeout the limit for each call, including its retries */
     AdminClient(AdminFile file, Duration timeout, Pause pause, LongSupplier nanoTime, Output warnings) {
@@ -139,6 +144,12 @@ public final class AdminClient implements AutoCloseable {
         call(request(method, path, body), true);
     }
 
+    /** Requests an action whose response has no body, and returns false if the action found nothing to change. */
+    public boolean perform(String path, Request body) {
+        send("POST", path, body);
+        return !wasUnchanged;
+    }
+
     /** Requests a change, and returns empty if the response has no body. */
     public <T> Optional<Reply<T>> sendForOptional(String method, String path, Request body, Class<T> type) {
         return Optional.of(call(request(method, path, body), true))
@@ -158,6 +169,7 @@ public final class AdminClient implements AutoCloseable {
         Map<String, String> headers = new HashMap<>(Map.of("Authorization", "Bearer " + file.token()));
         if (body != null) {
             headers.put("Content-Type", "application/json");
+            Optional.ofNullable(subject).ifPresent(seen -> headers.put(ApiHeaders.SUBJECT, seen));
         }
         return new HttpsConnection.Request(method, "/api/v1" + path, headers, body == null ? null : Json.line(body));
     }
@@ -284,6 +296,8 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private JsonNode body(Response response, boolean isChange) {
+        wasUnchanged = response.header(ApiHeaders.UNCHANGED).isPresent();
+        subject = isChange ? null : response.header(ApiHeaders.SUBJECT).orElse(null);
         Optional<String> expiry = response.header("Rollcall-Token-Expires");
         if (expiry.isPresent() && !hasWarned) {
             hasWarned = true;

@@ -34,6 +34,11 @@ public final class Reply<T> {
         return value;
     }
 
+    /** Returns the same object as another record, which has some of its fields. */
+    public <O> Reply<O> as(Class<O> otherType) {
+        return new Reply<>(source, otherType);
+    }
+
     @JsonValue
     Object json() {
         return source;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,7 +25,8 @@ import picocli.CommandLine.Option;
         description = {
             "Creates or updates the namespaces that a file declares.",
             "A namespace has either 'managed: true' or an external CA and token issuer. Its kind never changes.",
-            "Omitted settings keep their values, and no namespace is deleted. If a namespace is refused, the others are still applied, and the command fails."
+            "A setting that you delete from the file is reset, unless it was changed in another way since the last apply. Other omitted settings keep their values.",
+            "No namespace is deleted. If a namespace is refused, the others are still applied, and the command fails."
         },
         footer = "  rollcall namespace apply -f namespaces.yaml --dry-run")
 final class ApplyCommand extends AdminCommand {
@@ -59,7 +61,7 @@ final class ApplyCommand extends AdminCommand {
                     if (unchanged.contains(name)) {
                         output.line(describe(name, "unchanged"));
                     } else {
-                        apply(() -> api, name, request);
+                        apply(() -> api, name, new NamespaceChange(request.document(), request.files(), null, true));
                     }
                 },
                 this::invalid);
@@ -84,11 +86,12 @@ final class ApplyCommand extends AdminCommand {
                             NamespaceChangeResult.class);
             List<String> changes = reply.value().changes();
             String result = reply.value().result();
-            String summary = result.equals("updated") ? "updated: " + String.join(", ", changes) : result;
+            String summary = result.equals("updated") ? "updated: " + describeChanges(reply.value()) : result;
             output.print(reply, describe(name, summary));
             if (result.equals("updated") && changes.contains("kubernetes")) {
                 output.warn(ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", name));
             }
+            reply.value().warnings().forEach(warning -> output.warn(warning, Map.of("namespace", name)));
             return ExitCode.OK;
         } catch (AdminException e) {
             if (!isWatching && (e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.CREDENTIALS)) {
@@ -96,6 +99,12 @@ final class ApplyCommand extends AdminCommand {
             }
             return fail("namespace " + name + ": " + e.getMessage(), e.exitCode(), e.reason());
         }
+    }
+
+    private static String describeChanges(NamespaceChangeResult result) {
+        return result.changes().stream()
+                .map(key -> result.resets().contains(key) ? key + " (reset)" : key)
+                .collect(Collectors.joining(", "));
     }
 
     private String describe(String name, String outcome) {

@@ -1,11 +1,17 @@
 package io.rollcall.cli.namespace;
 
+import io.rollcall.admin.NamespaceTypes.Configuration;
 import io.rollcall.admin.NamespaceTypes.DeletionResult;
 import io.rollcall.admin.NamespaceTypes.NamespaceDeletion;
 import io.rollcall.cli.connection.AdminClient;
 import io.rollcall.cli.connection.NamespacedCommand;
 import io.rollcall.cli.connection.Reply;
+import io.rollcall.cli.output.AdminException;
+import io.rollcall.cli.output.ExitCode;
 import io.rollcall.text.ActionWarnings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,8 +37,9 @@ final class DeleteNamespaceCommand extends NamespacedCommand.Destructive {
     @Override
     protected void run(AdminClient api) {
         String path = path();
-        confirmation.require(
-                output, "Delete the namespace " + namespace + "?", ActionWarnings.OF_DELETING_A_NAMESPACE, namespace);
+        List<String> consequences = new ArrayList<>(ActionWarnings.OF_DELETING_A_NAMESPACE);
+        diskWarning(api).ifPresent(consequences::addFirst);
+        confirmation.require(output, "Delete the namespace " + namespace + "?", consequences, namespace);
         Reply<DeletionResult> result =
                 api.send("DELETE", path, new NamespaceDeletion(namespace, force, reason), DeletionResult.class);
         output.print(
@@ -41,5 +48,18 @@ final class DeleteNamespaceCommand extends NamespacedCommand.Destructive {
                         + (result.value().complete()
                                 ? " deleted"
                                 : " is still being deleted; 'rollcall namespace list' shows it until that is complete"));
+    }
+
+    private Optional<String> diskWarning(AdminClient api) {
+        try {
+            return Optional.ofNullable(
+                    api.get(path(), Configuration.class).value().deletionWarning());
+        } catch (AdminException e) {
+            // A namespace that is damaged or no longer configured cannot be read, but can be deleted.
+            if (e.exitCode() == ExitCode.NOT_FOUND || e.reason().equals("service_unavailable")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 }

@@ -246,7 +246,9 @@ public final class NamespaceCommand {
                 JsonNode settings = api.get(path(), Configuration.class).value().settings();
                 confirmReplacement(settings.path("kubernetes"), document.path("kubernetes"));
             }
-            NamespaceFormat.print(output, api.send("PATCH", path(), body, NamespaceConfiguration.class));
+            Reply<NamespaceChangeResult> reply = api.send("PATCH", path(), body, NamespaceChangeResult.class);
+            NamespaceFormat.print(output, reply.as(NamespaceConfiguration.class));
+            reply.value().warnings().forEach(warning -> output.warn(warning, Map.of("namespace", namespace)));
             if (document.has("kubernetes")) {
                 output.warn(ActionWarnings.OF_CHANGING_A_KUBERNETES_RULE, Map.of("namespace", namespace));
             }

@@ -123,7 +123,7 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
             document.withObjectProperty("kubernetes")
                     .put("jwks-ca", certificates(isInline ? "the PEM text" : podCa, pem));
         }
-        return new NamespaceChange(document, files, null);
+        return new NamespaceChange(document, files, null, false);
     }
 
     /** Returns the text of a file that declares one namespace. */

@@ -48,7 +48,7 @@ final class UnchangedNamespaces {
 
     private static List<String> compare(List<DeclaredNamespace> batch, AdminClient api) {
         try {
-            return api.preview("/compare-namespaces", new NamespaceComparison(batch), ComparisonResult.class)
+            return api.preview("/compare-namespaces", new NamespaceComparison(batch, true), ComparisonResult.class)
                     .unchanged();
         } catch (AdminException e) {
             if (e.isOutage() || e.exitCode() == ExitCode.CREDENTIALS) {

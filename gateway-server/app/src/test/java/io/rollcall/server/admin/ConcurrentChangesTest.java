@@ -55,7 +55,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
     @Test
     void userWhoKeepsChangingThePassword_cannotFendOffAReset() throws IOException {
         Browser anna = fixture.signedIn("anna", "viewer");
-        String form = version("/accounts/anna");
+        String form = version("/accounts/anna/remove");
         assertThat(changePassword(anna, "anna").statusCode()).isEqualTo(303);
         store.beforeNextCommit(() -> changeElsewhere("anna"));
         String oneTimePassword = GatewayFixture.secret(post(admin, "/accounts/anna/password", "version", form));
@@ -119,7 +119,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
     void formForARemovedAndRecreatedRecord_isRefused() {
         addAnna(admin);
         createToken(admin);
-        String account = version("/accounts/anna");
+        String account = version("/accounts/anna/remove");
         String token = version("/api-tokens/job/revoke");
         assertThat(post(admin, "/accounts/anna/remove", "version", account).body())
                 .contains("Removed anna");
@@ -128,8 +128,8 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
         assertThat(addAnna(admin).statusCode()).isEqualTo(200);
         assertThat(createToken(admin).statusCode()).isEqualTo(200);
 
-        for (String action : List.of("access", "password", "remove")) {
-            assertThat(post(admin, "/accounts/anna/" + action, "version", account, "role", "operator", "scope", "all")
+        for (String action : List.of("password", "remove")) {
+            assertThat(post(admin, "/accounts/anna/" + action, "version", account)
                             .statusCode())
                     .as(action)
                     .isEqualTo(409);
@@ -139,31 +139,15 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
     }
 
     @Test
-    void staleQuotaUnblockAndResetForms_areRefused() {
-        String quota = "/namespaces/alpha/settings";
-        String form = version(quota);
-        assertThat(post(admin, quota, "version", form, "quota-nodes", "5", "reason", "r")
-                        .statusCode())
-                .isEqualTo(303);
+    void staleUnblockAndResetForms_areRefused() {
         post(admin, "/certificates/block", "member", "alpha/node/1", "serial", "1f", "reason", "r");
 
-        for (String path :
-                List.of(quota, "/certificates/unblock?member=alpha/node/1&serial=1f", "/namespaces/alpha/reset")) {
-            assertThat(post(admin, path, "version", form, "confirmed", "yes", "quota-nodes", "9", "reason", "r")
+        for (String path : List.of("/certificates/unblock?member=alpha/node/1&serial=1f", "/namespaces/alpha/reset")) {
+            assertThat(post(admin, path, "version", "earlier", "confirmed", "yes", "reason", "r")
                             .statusCode())
                     .as(path)
                     .isEqualTo(409);
-            assertThat(post(
-                                    admin,
-                                    path,
-                                    "version",
-                                    version(path),
-                                    "confirmed",
-                                    "yes",
-                                    "quota-nodes",
-                                    "9",
-                                    "reason",
-                                    "r")
+            assertThat(post(admin, path, "version", version(path), "confirmed", "yes", "reason", "r")
                             .statusCode())
                     .as(path)
                     .isEqualTo(303);

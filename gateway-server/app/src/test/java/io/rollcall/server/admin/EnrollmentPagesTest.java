@@ -125,7 +125,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 409,
                 "already",
                 "value=\"alpha\"");
-        assertResponse(submit(admin, SETTINGS, "version", "outdated"), 409);
+        assertResponse(submit(admin, SETTINGS, "shown_values", "", "node-timeout", "7m"), 409);
         assertThat(enrollment.snapshot()).isEqualTo(before);
 
         assertThat(submit(admin, "/create-namespace", "name", "beta", "credential-lifetime", "")
@@ -366,10 +366,8 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         enrollment.enroll(token, "node/1", MINUTE);
         assertResponse(submit(admin, page), 303);
         assertThat(admin.get(page).body()).contains("The new CA starts to issue credentials.");
-        assertResponse(
-                submit(admin, page, "version", "1.1.2-" + token.namespace().id()), 303);
-        assertResponse(
-                submit(admin, page, "version", "1.1.2-" + token.namespace().id()), 409);
+        assertResponse(submit(admin, page, "version", "1.1.2-"), 303);
+        assertResponse(submit(admin, page, "version", "1.1.2-"), 409);
         assertResponse(submit(admin, page), 303);
         assertThat(enrollment.namespace("alpha").authorities())
                 .extracting(Authority::generation)

@@ -502,7 +502,7 @@ public final class GatewayFixture implements AutoCloseable {
                 .replace(
                         user,
                         null,
-                        new Account(user, access, cheapHash(password), "1", "1", null, null, null, null),
+                        new Account(user, null, access, cheapHash(password), "1", "1", null, null, null, null),
                         List.of());
         store.notifyListeners();
         Browser browser = newBrowser();

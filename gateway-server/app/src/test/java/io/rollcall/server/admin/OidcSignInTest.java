@@ -227,6 +227,10 @@ class OidcSignInTest {
         String spare = GatewayFixture.issue(
                 user, "/api-tokens/personal", Map.of("token", "spare", "lifetime", "1d"), "viewer");
         assertThat(namespacesOf(spare).statusCode()).isEqualTo(200);
+        String page = "/api-tokens/laptop/revoke?owner=oidc/4711";
+        assertThat(user.get(page).body()).doesNotContain("also ends all sessions");
+        assertThat(fixture.signedIn().get(page).body())
+                .contains("also ends all sessions and all other personal tokens");
         fixture.submit("/api-tokens/laptop/revoke", Map.of("owner", "oidc/4711"));
         assertThat(namespacesOf(spare).statusCode()).isEqualTo(401);
         assertThat(namespacesOf(token).statusCode()).isEqualTo(401);

@@ -58,7 +58,7 @@ class RecordFixturesTest {
     private static final Set<Kind> PLAIN = Set.of(Kind.API_TOKEN_NAME, Kind.IMPORTED_TOKEN, Kind.GATEWAY_CA);
 
     /** The objects that are maps, so that each of their entries is optional. */
-    private static final Pattern MAP = Pattern.compile(".*/(teams|namespaces|settings|external/options|files)");
+    private static final Pattern MAP = Pattern.compile(".*/(teams|namespaces|settings|applied|external/options|files)");
 
     /** A Kubernetes rule omits this part if the JVM's trust store verifies its key set. */
     private static final String OPTIONAL_PART = "/settings/kubernetes/jwks-ca";

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.io.Resources;
+import io.rollcall.admin.ApiHeaders;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.change.Creator;
 import io.rollcall.server.tenant.jointoken.JoinTokenRecord;
@@ -33,9 +34,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -62,6 +65,13 @@ class RoleMatrixTest {
     private static final String TRUST = "{'document': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'},"
             + " 'files': {'ca': '%s', 'keys': '%s'}}";
     private static final int MAX_TARGETS = 400;
+    private static final Pattern HIDDEN_FIELD =
+            Pattern.compile("<input type=\"hidden\" name=\"(\\w+)\"[^>]*? value=\"([^\"]*)\"");
+
+    /** These routes create something, or their subjects have names or versions that are never reused. */
+    private static final Pattern WITHOUT_SUBJECT = Pattern.compile(
+            "POST (/api/v1)?/(create-namespace(/external)?|namespaces|compare-namespaces|teams|accounts|api-tokens.*"
+                    + "|oidc-users/sign-out|gateways/.*)|POST /api/v1/certificates/.*");
 
     /**
      * The permissions in ascending order. A role in a team or in all namespaces has all of them up to a certain one.
@@ -180,6 +190,73 @@ class RoleMatrixTest {
                 assertThat(response.demandsSignIn()).as("GET %s", link).isFalse();
             }
         }
+    }
+
+    /** A route that the matrix has must be bound to its subject, or be listed as having none. */
+    @Test
+    @Tag("e2e")
+    void everyChange_isRefused_ifItsSubjectWasReplacedAfterItsAuthorSawIt() throws Exception {
+        Map<Row, Callable<HttpResponse<String>>> changes = new LinkedHashMap<>();
+        setup.call("POST", expand("/namespaces/{name}/mute"), "{'duration': '1h', 'reason': 'test'}");
+        for (Row row : rows()) {
+            if (row.required() != NOTHING
+                    && !row.isRead()
+                    && !WITHOUT_SUBJECT.matcher(row.route()).matches()) {
+                changes.put(row, prepare(row));
+            }
+        }
+        for (String namespace : List.of(value("name"), value("external"))) {
+            setup.deleteNamespace(namespace);
+        }
+        createNamespace(value("name"));
+        createExternalNamespace(value("external"));
+        setup.call("DELETE", "/teams/" + value("empty"), "");
+        setup.createTeam(value("empty"));
+        setup.call("DELETE", "/accounts/" + value("user"), "");
+        setup.call("POST", "/accounts", expand("{'user': '{user}', 'role': 'viewer', 'teams': ['{team}']}"));
+        fixture.gateway.maintainEnrollment();
+        Map<String, Object> before = storedState();
+
+        for (Map.Entry<Row, Callable<HttpResponse<String>>> change : changes.entrySet()) {
+            HttpResponse<String> response = change.getValue().call();
+            assertThat(response.statusCode() + response.body())
+                    .as(change.getKey().route())
+                    .startsWith("409")
+                    .contains("was for an earlier");
+        }
+        assertThat(changes).hasSizeGreaterThan(40);
+        assertThat(storedState()).isEqualTo(before);
+    }
+
+    /** Reads what the author of a change would see, and returns the request that makes the change later. */
+    private Callable<HttpResponse<String>> prepare(Row row) throws Exception {
+        String path = expand(row.path().replace("/teams/{team}", "/teams/{empty}"));
+        String body = expand(row.body());
+        if (path.startsWith("/api/")) {
+            String subject = setup.send(row.method(), path.substring("/api/v1".length()), "{")
+                    .headers()
+                    .firstValue(ApiHeaders.SUBJECT)
+                    .orElseThrow(() -> new AssertionError(row));
+            return () -> setup.admin.sendJson(
+                    row.method(),
+                    path,
+                    body.replace('\'', '"'),
+                    "Authorization",
+                    "Bearer " + setup.adminToken,
+                    ApiHeaders.SUBJECT,
+                    subject);
+        }
+        Map<String, String> fields = new HashMap<>(decoded(TeamSetup.fields(body, setup.admin.csrf())));
+        String page = switch (path) {
+            case "/connect" -> path + "?namespace=" + fields.get("namespace");
+            case "/certificates/block" -> path + "?member=" + fields.get("member");
+            default -> path.replaceFirst("/access$", "");
+        };
+        HIDDEN_FIELD
+                .matcher(setup.admin.get(page).body())
+                .results()
+                .forEach(field -> fields.put(field.group(1), field.group(2)));
+        return () -> setup.admin.post(path, fields);
     }
 
     private List<Object> stateWithSessionsAndActions() {
@@ -402,7 +479,7 @@ class RoleMatrixTest {
                                 unused,
                                 1,
                                 Duration.ZERO,
-                                Creator.ofUser("oidc/4711", "Anna", Stream.empty()));
+                                Creator.ofUser("oidc/4711", null, "Anna", Stream.empty()));
                 yield "oidc/4711";
             }
             case "gateway" -> {

@@ -2,12 +2,14 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +71,7 @@ class TrustPagesTest extends GatewayConsoleTest {
         assertThat(post(admin, TRUST, Map.of("crl", crl(4)))).contains("is older (number 4", "name=\"force-replace\"");
         assertThat(post(admin, TRUST, Map.of("token-claims", "azp: x")))
                 .contains("adds token-claims", "name=\"force-replace\"");
-        assertThat(post(admin, TRUST, Map.of("issuer", "b", "version", "old")))
+        assertThat(post(admin, TRUST, Map.of("issuer", "b", "shown_values", "")))
                 .startsWith("409")
                 .contains("value=\"b\"");
         String refused = post(admin, TRUST, Map.of("remove", "crl"));
@@ -81,6 +83,45 @@ class TrustPagesTest extends GatewayConsoleTest {
         assertThat(admin.get("/namespaces/shop/settings").body())
                 .contains("shop-api")
                 .doesNotContain("revoked certificate");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jwks, a key with no key ID", "crl, is not signed by a CA in the trust bundle"})
+    void i3_aTrustThatCannotWork_needsForce_inBothForms(String field, String cause) throws IOException {
+        String unusable =
+                field.equals("jwks") ? fields.get("jwks").replace("\"kid\"", "\"name\"") : crl(6) + foreignCrl();
+        post(admin, CREATE, fields);
+        fields.put("name", "other");
+        fields.put(field, unusable);
+
+        for (String form : List.of(CREATE, TRUST)) {
+            Map<String, String> before = fixture.records(Kind.NAMESPACE);
+            String refused = post(admin, form, fields);
+            assertThat(refused).startsWith("409").contains(cause, "name=\"force-replace\"");
+            assertThat(fixture.records(Kind.NAMESPACE)).isEqualTo(before);
+
+            Map<String, String> forced = new HashMap<>(fields);
+            forced.put("force-replace", refused.replaceFirst("(?s).*force-replace: (trust-\\w+).*", "$1"));
+            assertThat(post(admin, form, forced)).startsWith("303");
+        }
+        assertThat(post(admin, TRUST, Map.of("audience", "another")))
+                .as("the stored files are not checked again")
+                .startsWith("303");
+    }
+
+    private String foreignCrl() throws IOException {
+        fixture.certs.issue(NodeRange.of("foreign", 1, 1));
+        return TestCrls.of(fixture.certs.namespace("foreign").issuer());
+    }
+
+    @Test
+    void anEmptyKeySet_isAccepted_butAHugeValueIsNot() {
+        post(admin, CREATE, fields);
+
+        assertThat(post(admin, TRUST, Map.of("jwks", "{\"keys\": []}"))).startsWith("303");
+        assertThat(post(admin, TRUST, Map.of("token-claims", "azp: " + "x".repeat(3_000_000))))
+                .startsWith("422")
+                .contains("the value or comment is too long");
     }
 
     @ParameterizedTest

@@ -315,7 +315,7 @@ class DeletedNamesTest {
                     .editor()
                     .apply(
                             new NamespaceEditor.Request(
-                                    ADMIN, document, NamespaceEditor.Mode.CREATE, record -> true, null),
+                                    ADMIN, document, NamespaceEditor.Mode.CREATE, record -> true, key -> true, null),
                             NamespaceEditor.Step.STORE,
                             gateway.deletion.deleter()::requireUnused);
             return registry.of(name);

@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.console;
 
+import com.google.gson.JsonParser;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.server.admin.GatewayFixture;
@@ -59,5 +60,21 @@ abstract class ChromiumIT {
 
     String url(String path) {
         return "https://localhost:" + fixture.console.port() + path;
+    }
+
+    static void addLatency(Page page) {
+        var session = page.context().newCDPSession(page);
+        session.send("Network.enable");
+        session.send(
+                "Network.emulateNetworkConditions", JsonParser.parseString("""
+                {"offline": false, "latency": 300, "downloadThroughput": -1, "uploadThroughput": -1}""").getAsJsonObject());
+    }
+
+    static void openAllSections(Page page) {
+        page.evaluate("document.querySelectorAll('main details').forEach(section => section.open = true)");
+    }
+
+    static void togglePause(Page page) {
+        page.locator("#pause:not([hidden])").dispatchEvent("click");
     }
 }

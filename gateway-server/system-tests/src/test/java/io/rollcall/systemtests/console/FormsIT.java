@@ -4,7 +4,6 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.gson.JsonParser;
 import com.microsoft.playwright.APIResponse;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -63,18 +62,14 @@ class FormsIT extends ChromiumIT {
                 posts.add(request);
             }
         });
-        var session = page.context().newCDPSession(page);
-        session.send("Network.enable");
-        session.send(
-                "Network.emulateNetworkConditions", JsonParser.parseString("""
-                {"offline": false, "latency": 200, "downloadThroughput": -1, "uploadThroughput": -1}""").getAsJsonObject());
+        addLatency(page);
     }
 
     /** Opens a page, and double-clicks a button after filling in pairs of a field's name and its value. */
     private void submit(String path, String button, String... fields) {
         page.navigate(url(path));
         if (fields.length > 0) {
-            openAllSections();
+            openAllSections(page);
         }
         submitHere(button, fields);
     }
@@ -144,10 +139,6 @@ class FormsIT extends ChromiumIT {
                         .as(route)
                         .anyMatch(path ->
                                 path.matches(route.substring("POST ".length()).replaceAll("\\{\\w+}", "[^/]+"))));
-    }
-
-    private void openAllSections() {
-        page.evaluate("document.querySelectorAll('main details').forEach(section => section.open = true)");
     }
 
     private void submitTheFormsOfANamespace() throws Exception {
@@ -220,7 +211,7 @@ class FormsIT extends ChromiumIT {
         assertThat(page.locator("#saved")).isVisible();
         for (String button : List.of("Create admin.json", "Create token")) {
             page.navigate(url("/api-tokens"));
-            openAllSections();
+            openAllSections(page);
             page.fill("#personal-token", "laptop");
             page.fill("#token", "deploy");
             submitHere(button);
@@ -237,7 +228,7 @@ class FormsIT extends ChromiumIT {
         enrollment.create("shop");
         enrollment.create("store");
         page.navigate(url("/namespaces/shop/settings"));
-        openAllSections();
+        openAllSections(page);
         page.fill("[name=quota-nodes]", "9");
         fixture.submit("/namespaces/shop/settings", Map.of("quota-nodes", "8"));
         page.getByText("Save settings").click();
@@ -269,7 +260,7 @@ class FormsIT extends ChromiumIT {
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.create("shop");
         page.navigate(url("/accounts"));
-        openAllSections();
+        openAllSections(page);
         page.fill("[name=user]", "vera");
         page.check("[name=namespaces][value=shop]");
         fixture.submit("/namespaces/shop/delete", Map.of("confirm", "shop", "reason", "a test"));

@@ -263,7 +263,7 @@ class PageWalkIT extends ChromiumIT {
                 .isEqualTo(201);
         TestEnrollment enrollment = new TestEnrollment(fixture);
         JoinTokenRecord token = enrollment.addToken(
-                "managed", "ofoidcuser00", 5, Duration.ZERO, Creator.ofUser("oidc/4711", "Anna", Stream.empty()));
+                "managed", "ofoidcuser00", 5, Duration.ZERO, Creator.ofUser("oidc/4711", null, "Anna", Stream.empty()));
         enrollment.enroll(token, "node/40", Duration.ZERO);
         return "deploy";
     }

@@ -175,9 +175,9 @@ class DeclaredNamespacesIT {
                         .with(NamespaceKey.KUBERNETES, rule));
         assertThat(timeouts("shop")).isEqualTo("2s 10m");
         assertThat(cli.ok(command).out()).contains("shop unchanged");
-        assertThat(cli.ok(apply("shop: {managed: true}")).out()).contains("shop unchanged");
 
         command = apply("shop: {managed: true, credential-lifetime: default, discovery-credentials: default,"
+                + " bootstrap-policy: when-empty, quota-nodes: 7,"
                 + " heartbeat-interval: default, kubernetes: default}");
         assertThat(cli.ok(command + " --dry-run").out())
                 .contains("updated: credential-lifetime, discovery-credentials, heartbeat-interval, kubernetes");

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  */
 public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseable {
     public static final Actor ADMIN = new Actor(
-            new Administrator(Creator.ofUser("admin", null, Stream.empty()), List.of(), null, null), "127.0.0.1");
+            new Administrator(Creator.ofUser("admin", null, null, Stream.empty()), List.of(), null, null), "127.0.0.1");
 
     private static final AtomicInteger NAMES = new AtomicInteger();
 

@@ -68,7 +68,8 @@ public final class RefusalAdvice {
     }
 
     private static String raise(String quota) {
-        return "raise " + quota + " with 'rollcall namespace configure NAMESPACE --set " + quota + "=N'";
+        return "ask an administrator of all namespaces to raise " + quota
+                + " with 'rollcall namespace configure NAMESPACE --set " + quota + "=N'";
     }
 
     /** Returns the remedy for a node whose credentials the gateway issues. */

@@ -18,6 +18,10 @@ info:
     known, in `Rollcall-Commit`. The header `Rollcall-Token-Expires` appears during the last tenth of the token's
     lifetime, but at most for its last 30 days.
 
+    If a path names a namespace, a team or an account, the response identifies it in the header `Rollcall-Subject`. Repeat
+    that header in a change to have it refused with 409 if its subject was deleted, and another one has the name. An
+    action that finds nothing to change, such as an unmute, is not audited, and has the header `Rollcall-Unchanged`.
+
     A gateway that has lost etcd answers reads from its last state, whose age in seconds is in the header `Age`. Once it
     learns that another gateway has newer state, it answers with status 503. If a change fails with status 503 or the
     error `outcome_unknown`, or if the connection is lost, check the current state before you repeat the request.
@@ -117,8 +121,9 @@ paths:
       tags: [namespaces]
       summary: Create or update a namespace
       description: >-
-        A new namespace needs `managed: true` or an external CA. Invalid trust, an older CRL, a change of kind and an
-        imported namespace are refused with 409. Requires an administrator of all namespaces, whose request may have
+        A new namespace needs `managed: true` or an external CA. Invalid trust, an older CRL, a CRL of an unknown CA, a
+        key set without a usable key, a change of kind and an imported namespace are refused with 409.
+        Requires an administrator of all namespaces, whose request may have
         9 MiB, or of a managed namespace's team. Removing or changing a Kubernetes rule does not revoke its pods, whose
         credentials work until they expire.
       parameters:
@@ -1972,6 +1977,7 @@ components:
       - settings
       - document
       - enrollment
+      - deletion_warning
       - xds
       properties:
         name:
@@ -2074,6 +2080,11 @@ components:
           - $ref: "#/components/schemas/NamespaceEnrollment"
           - type: "null"
           description: Null unless the namespace is managed.
+        deletion_warning:
+          type:
+          - string
+          - "null"
+          description: Names the members with disks that a deletion would lock out. Null if there are none.
         xds:
           $ref: "#/components/schemas/Xds"
     NamespaceChange:
@@ -2092,6 +2103,9 @@ components:
           minLength: 1
           maxLength: 200
           description: The reason for the audit log.
+        reset_omitted:
+          type: boolean
+          description: "Only for PUT without trust_only. Resets each key that the last such request named and this document omits, if the key still has that value and the caller may change it. A document with only an external CA resets nothing."
     NamespaceChangeResult:
       type: object
       description: The result of a dry run has only the required fields.
@@ -2099,6 +2113,8 @@ components:
       - name
       - result
       - changes
+      - resets
+      - warnings
       properties:
         name:
           type: string
@@ -2113,6 +2129,16 @@ components:
           items:
             type: string
           description: "The keys that differ, such as crl or quota-nodes."
+        resets:
+          type: array
+          items:
+            type: string
+          description: Those of the changes that come from reset_omitted.
+        warnings:
+          type: array
+          items:
+            type: string
+          description: What the caller should know about the changes.
         team:
           type:
           - string
@@ -2137,6 +2163,11 @@ components:
           - $ref: "#/components/schemas/NamespaceEnrollment"
           - type: "null"
           description: Null unless the namespace is managed.
+        deletion_warning:
+          type:
+          - string
+          - "null"
+          description: Names the members with disks that a deletion would lock out. Null if there are none.
     NamespaceComparison:
       type: object
       additionalProperties: false
@@ -2145,6 +2176,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/DeclaredNamespace"
+        reset_omitted:
+          type: boolean
+          description: Whether the documents would be applied with this field.
     NamespaceConfiguration:
       type: object
       required:
@@ -2155,6 +2189,7 @@ components:
       - settings
       - document
       - enrollment
+      - deletion_warning
       properties:
         name:
           type: string
@@ -2182,6 +2217,11 @@ components:
           - $ref: "#/components/schemas/NamespaceEnrollment"
           - type: "null"
           description: Null unless the namespace is managed.
+        deletion_warning:
+          type:
+          - string
+          - "null"
+          description: Names the members with disks that a deletion would lock out. Null if there are none.
     NamespaceDeletion:
       type: object
       additionalProperties: false
@@ -2514,6 +2554,9 @@ components:
           minLength: 1
           maxLength: 200
           description: The reason for the audit log.
+        reset_omitted:
+          type: boolean
+          description: "Only for PUT without trust_only. Resets each key that the last such request named and this document omits, if the key still has that value and the caller may change it. A document with only an external CA resets nothing."
     NewRole:
       type: object
       additionalProperties: false
@@ -3131,6 +3174,7 @@ components:
       - revoked
       - remaining
       - warnings
+      - signed_out_user
       properties:
         id:
           type: string
@@ -3149,6 +3193,11 @@ components:
           items:
             type: string
           description: What the token could have changed apart from those.
+        signed_out_user:
+          type:
+          - string
+          - "null"
+          description: "The OIDC user whose sessions and other tokens end with the token, or null."
     RoleHolder:
       type: object
       required:

@@ -1,6 +1,8 @@
 package io.rollcall.server.app.command;
 
 import io.rollcall.server.admin.account.RemovedAccounts;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreFilter;
@@ -8,20 +10,29 @@ import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.backup.PreviousStore;
 import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import io.rollcall.server.tenant.restore.CarryOver;
+import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Adjusts the records of a backup while it is restored. Each instance serves one restore, on one thread. */
 final class BackupRestore implements RestoreFilter {
     private final Optional<PreviousStore> previous;
     private final EnrollmentRestore enrollment;
+    private final Duration maxTokenLifetime;
     private final List<String> report = new ArrayList<>();
 
-    BackupRestore(Optional<PreviousStore> previous, EnrollmentRestore enrollment) {
+    /** @param config the gateway's configuration, or null if the command has only a data directory */
+    BackupRestore(Optional<PreviousStore> previous, EnrollmentRestore enrollment, @Nullable GatewayConfig config) {
+        this.maxTokenLifetime = config == null
+                ? Durations.parse(Objects.requireNonNull(Setting.MAX_TOKEN_LIFETIME.defaultValue()))
+                : config.get(Setting.MAX_TOKEN_LIFETIME);
         this.previous = previous;
         this.enrollment = enrollment;
     }
@@ -34,7 +45,7 @@ final class BackupRestore implements RestoreFilter {
                     + " that store, repeat the restore with --previous.");
             return enrollment.apply(records, restore);
         }
-        CarryOver carryOver = new CarryOver(records, previous.get().records(), restore.time());
+        CarryOver carryOver = new CarryOver(records, previous.get().records(), maxTokenLifetime, restore.time());
         carryOver.applyToNamespaces();
         new RemovedAccounts(carryOver, new SecureRandom()).apply();
         report.addAll(carryOver.describe(previous.get().name()));

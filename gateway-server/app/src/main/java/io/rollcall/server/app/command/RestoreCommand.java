@@ -1,5 +1,6 @@
 package io.rollcall.server.app.command;
 
+import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.tenant.identity.EnrollmentRestore;
 import java.io.IOException;
@@ -62,9 +63,10 @@ final class RestoreCommand extends Subcommand {
         try (Backups backups = BackupCommand.open(config)) {
             // Read the configuration with source().read() instead of config.read(). Without --config, config.read()
             // would print the name of the default configuration file, which open() above has already printed.
-            EnrollmentRestore enrollment = restore.filter(
-                    config.isDataDirOnly() ? null : config.source().read());
-            BackupRestore filter = new BackupRestore(backups.findPrevious(previous), enrollment);
+            GatewayConfig settings =
+                    config.isDataDirOnly() ? null : config.source().read();
+            EnrollmentRestore enrollment = restore.filter(settings);
+            BackupRestore filter = new BackupRestore(backups.findPrevious(previous), enrollment, settings);
             String summary =
                     isStreamed ? backups.restore(System.in, filter) : backups.restore(file.toAbsolutePath(), filter);
             out().println(summary);

@@ -63,10 +63,14 @@ record ParsedCrl(
 
     /** Returns whether both CRLs cover the same certificates, so that one supersedes the other. */
     boolean hasSameScope(ParsedCrl other) {
+        return hasSameIssuer(other) && distributionPoint.equals(other.distributionPoint);
+    }
+
+    boolean hasSameIssuer(ParsedCrl other) {
         boolean hasSameSigner = (signer.isPresent() && other.signer.isPresent())
                 ? mayBeSignedBy(other.signer.get())
                 : Extensions.mayBeSameKey(keyId, other.keyId);
-        return hasSameSigner && issuer.equals(other.issuer) && distributionPoint.equals(other.distributionPoint);
+        return hasSameSigner && issuer.equals(other.issuer);
     }
 
     /**

@@ -84,6 +84,21 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
         return regressionsFrom(active);
     }
 
+    /**
+     * Returns an error message for each CRL that no CA in the bundle has signed, unless it is left over from an issuer
+     * that the active CAs or CRLs have.
+     */
+    public List<String> describeForeignCrls(TrustMaterial active) {
+        return revocations.crls().stream()
+                .filter(crl -> crl.signer().isEmpty())
+                .filter(crl -> active.revocations.crls().stream().noneMatch(crl::hasSameIssuer))
+                .filter(crl -> crl.isSignerIn(bundle) || !crl.isSignerIn(active.bundle))
+                .map(crl -> "the CRL issued by '" + crl.issuer() + "' is not signed by a CA in the trust bundle, so it"
+                        + " revokes no certificate that such a CA has issued; install the correct CRL, or add its CA")
+                .distinct()
+                .toList();
+    }
+
     /** Returns whether these CAs and CRLs refuse all that the other CRLs refuse, or supersede those CRLs. */
     public boolean keepsRevocationsOf(TrustMaterial other) {
         return regressionsFrom(other).isEmpty();

@@ -30,8 +30,8 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     static final String ISSUER = "issuer";
     static final String BINDING = "require-token-binding";
     public static final String CLAIMS = "token-claims";
-    static final String AUDIENCE = "audience";
-    static final String MAX_LIFETIME = "max-token-lifetime";
+    public static final String AUDIENCE = "audience";
+    public static final String MAX_LIFETIME = "max-token-lifetime";
     public static final String FORCE = "force-replace";
 
     /**

@@ -93,6 +93,16 @@ public record NamespaceDocument(
                 trust);
     }
 
+    /** Returns whether the document describes an external CA, and no setting. */
+    public boolean hasOnlyTrust() {
+        return trust != null && settings.keys().isEmpty() && resets.isEmpty();
+    }
+
+    /** Returns a copy that also resets the given keys. */
+    public NamespaceDocument resetting(Set<NamespaceKey<?>> keys) {
+        return new NamespaceDocument(name, kind, settings, Sets.union(resets, keys), trust);
+    }
+
     /** Returns {@code current} with this document's settings and resets applied. Omitted keys keep their values. */
     public NamespaceSettings appliedTo(NamespaceSettings current) {
         return current.only(key -> !resets.contains(key)).withAll(settings);

@@ -71,7 +71,8 @@ public record ManagedNamespaces(
         requireMasterKey();
         if (!canIssue(namespace)) {
             throw new ChangeRefusedException("this gateway's master key does not decrypt the CA of " + namespace.name()
-                    + "; restart the gateway with the right key, or, if that key is lost, run 'rollcall namespace rotate-ca "
+                    + "; restart the gateway with the right key, or, if that key is lost, ask an administrator of all"
+                    + " namespaces to run 'rollcall namespace rotate-ca "
                     + namespace.name() + " --immediately'");
         }
     }
@@ -93,7 +94,7 @@ public record ManagedNamespaces(
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
         Issuance issued = new Issuance(by.name(), now, first, now, null, null, by.displayName());
-        return new NamespaceRecord(ref.name(), ref.id(), 0, null, Source.API, settings, issued, null);
+        return new NamespaceRecord(ref.name(), ref.id(), 0, null, Source.API, settings, issued, null, null);
     }
 
     /** @throws ChangeRefusedException if the master key is missing or wrong */

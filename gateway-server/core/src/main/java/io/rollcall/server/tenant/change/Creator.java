@@ -1,6 +1,8 @@
 package io.rollcall.server.tenant.change;
 
+import io.rollcall.server.store.records.AddedField;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param user the person who is the caller, or who created its API token, directly or with other tokens. Null if no
  *     person did.
  * @param userDisplayName the readable name of that person if it is an OIDC user, or else null
+ * @param userId the ID of that person's account, which a later account of the same name does not have. Null for an OIDC
+ *     user, and for an account without an ID
  * @param via the names of the API tokens that have granted the caller's access, directly or through other tokens and
  *     accounts; at most 16
  */
@@ -22,6 +26,7 @@ public record Creator(
         @Nullable String tokenId,
         @Nullable String user,
         @Nullable String userDisplayName,
+        @AddedField @Nullable String userId,
         List<String> via) {
     private static final int MAX_VIA = 16;
 
@@ -31,13 +36,19 @@ public record Creator(
 
     /** Describes a caller that is neither a person nor a token, such as the gateway itself. */
     public Creator(String name) {
-        this(name, null, null, null, List.of());
+        this(name, null, null, null, null, List.of());
     }
 
     /** @param grantors those who gave the user's account its password and its roles */
-    public static Creator ofUser(String name, @Nullable String displayName, Stream<Creator> grantors) {
+    public static Creator ofUser(
+            String name, @Nullable String id, @Nullable String displayName, Stream<Creator> grantors) {
         return new Creator(
-                name, null, name, displayName, grantors.flatMap(Creator::tokens).toList());
+                name,
+                null,
+                name,
+                displayName,
+                id,
+                grantors.flatMap(Creator::tokens).toList());
     }
 
     /**
@@ -55,7 +66,12 @@ public record Creator(
 
     /** Returns an API token that this caller has created, as a caller of its own. */
     public Creator token(String tokenName, String id) {
-        return new Creator(tokenName, id, user, userDisplayName, tokens().toList());
+        return new Creator(tokenName, id, user, userDisplayName, userId, tokens().toList());
+    }
+
+    /** Returns whether this caller is the given person, or an API token that the person has created. */
+    public boolean comesFromUser(String otherUser, @Nullable String otherId) {
+        return otherUser.equals(user) && Objects.equals(otherId, userId);
     }
 
     /** Returns whether this caller is the named API token, or may have its access from it. */

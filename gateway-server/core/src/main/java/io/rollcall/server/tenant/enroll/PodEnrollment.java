@@ -91,9 +91,10 @@ record PodEnrollment(
         NodeIdRange range = Objects.requireNonNull(namespace.podIds());
         long id = range.first() + token.ordinal();
         if (id > range.last()) {
-            throw Reason.NO_FREE_NODE_ID.because("pod " + token.pod().name() + " would be node " + id + ", but the"
-                    + " Kubernetes rule has only the ids " + range
-                    + "; extend it with 'rollcall namespace configure NAMESPACE --kubernetes RULE'");
+            throw Reason.NO_FREE_NODE_ID.because(
+                    "pod " + token.pod().name() + " would be node " + id + ", but the"
+                            + " Kubernetes rule has only the ids " + range
+                            + "; an administrator of all namespaces can extend it with 'rollcall namespace configure NAMESPACE --kubernetes RULE'");
         }
         return IdentityName.node((int) id);
     }

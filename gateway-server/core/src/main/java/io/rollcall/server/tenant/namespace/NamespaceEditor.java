@@ -30,11 +30,11 @@ import io.rollcall.server.tenant.namespace.record.Namespaces;
 import io.rollcall.server.tenant.namespace.record.StoredTrust;
 import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,6 +65,7 @@ public final class NamespaceEditor {
     private final NamespaceUpdater updater;
     private final ServedNamespaces served;
     private final TrustPolicyLoader loader;
+    private final TrustUpdates trustUpdates;
     private final LeaseTiming timingAtStart;
     private final NamespaceSettings explicitTimeouts;
     private final Set<NamespaceName> importsWithoutRoom = ConcurrentHashMap.newKeySet();
@@ -80,6 +81,8 @@ public final class NamespaceEditor {
         UPDATE,
         /** The namespace is created or updated as necessary. */
         APPLY,
+        /** Like {@code APPLY}, but a document with more than a trust is a {@link Declaration}. */
+        DECLARE,
         /** The namespace exists, and only the keys that {@link NamespaceDocument#onlyWatched} keeps are applied. */
         WATCH
     }
@@ -94,6 +97,7 @@ public final class NamespaceEditor {
     /**
      * @param covers tests whether the caller's permission was decided for this record of the namespace. If it was not,
      *     the request fails with a {@link WriteConflictException}.
+     * @param maySet tests whether the caller may set a key that the document does not name
      * @param audited the result that has been recorded in the audit log, or null. The request fails in the same way if
      *     it would now make another change.
      */
@@ -102,13 +106,17 @@ public final class NamespaceEditor {
             NamespaceDocument document,
             Mode mode,
             Predicate<NamespaceRecord> covers,
+            Predicate<NamespaceKey<?>> maySet,
             @Nullable Result audited) {}
 
     /**
      * @param changes the sorted keys whose values differ from the stored ones; empty if nothing differs
      * @param description the changed keys with their new and old values, for the audit log
+     * @param resets those of the changed keys that are reset because a {@link Declaration} omits them
+     * @param needsWrite whether the namespace's record changes, which it also does if a declaration names other keys
      */
-    public record Result(boolean isNew, List<String> changes, String description) {}
+    public record Result(
+            boolean isNew, List<String> changes, String description, List<String> resets, boolean needsWrite) {}
 
     /** Checks that a name is available for a new namespace. */
     @FunctionalInterface
@@ -122,7 +130,11 @@ public final class NamespaceEditor {
         List<Change> requireUnused(NamespaceName name, NamespaceKind kind) throws IOException, ChangeRefusedException;
     }
 
-    private record Draft(@Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> chunks) {}
+    private record Draft(@Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> chunks) {
+        Draft withApplied(NamespaceSettings named) {
+            return new Draft(previous, next.withApplied(named), chunks);
+        }
+    }
 
     public NamespaceEditor(ManagedNamespaces managed, Teams teams, NamespaceUpdater updater, TrustPolicyLoader loader) {
         this.managed = managed;
@@ -131,16 +143,19 @@ public final class NamespaceEditor {
         this.updater = updater;
         this.served = updater.served();
         this.loader = loader;
+        this.trustUpdates = new TrustUpdates(records, managed.clock());
         this.timingAtStart = updater.config().settings().leaseTiming().orElseThrow();
         this.explicitTimeouts = updater.config().explicitTimeouts();
     }
 
     /** Returns the values that a new namespace of this kind gets for the keys that its document omits. */
     public NamespaceSettings defaults(NamespaceKind kind) {
-        NamespaceSettings inherited = NamespaceSettings.defaults(kind, gatewaySettings());
-        return kind == NamespaceKind.MANAGED
-                ? inherited.withAll(NamespaceSettings.NONE.withInitialTimeouts(explicitTimeouts))
-                : inherited;
+        return withDefaults(kind, NamespaceSettings.NONE);
+    }
+
+    private NamespaceSettings withDefaults(NamespaceKind kind, NamespaceSettings named) {
+        return NamespaceSettings.defaults(kind, gatewaySettings())
+                .withAll(kind == NamespaceKind.MANAGED ? named.withInitialTimeouts(explicitTimeouts) : named);
     }
 
     /** Returns the timeouts that a namespace of this kind derives from the other one, if its document omits them. */
@@ -161,13 +176,16 @@ public final class NamespaceEditor {
     }
 
     /**
-     * Creates or updates a namespace. Omitted settings keep their values, and a managed namespace keeps its CAs. If the
-     * document has a trust, it replaces the namespace's CAs, CRL and signing keys as a whole.
+     * Creates or updates a namespace. Omitted settings keep their values, except under {@link Mode#DECLARE}, and a
+     * managed namespace keeps its CAs. If the document has a trust, it replaces the namespace's CAs, CRL and signing
+     * keys as a whole.
      */
     public Result apply(Request request, Step last, NameCheck newName) throws IOException, ChangeRefusedException {
         NamespaceDocument document =
                 request.mode() == Mode.WATCH ? request.document().onlyWatched() : request.document();
         NamespaceName name = document.name();
+        Optional<Declaration> declaration = Optional.of(new Declaration(document, request.maySet()))
+                .filter(_ -> request.mode() == Mode.DECLARE && !document.hasOnlyTrust());
         return Conflicts.retry(() -> {
             NamespaceRecord previous = records.findLatest(name.value()).orElse(null);
             NamespaceRecord existing = previous != null && previous.isServed() ? previous : null;
@@ -180,18 +198,27 @@ public final class NamespaceEditor {
             } else if (existing == null && document.trust() == null && last == Step.COMPARE) {
                 return describeManagedCreation(request.mode(), document);
             }
-            Draft draft = existing == null
+            Set<NamespaceKey<?>> omitted = existing == null
+                    ? Set.of()
+                    : declaration
+                            .map(it -> it.omittedKeys(existing, named -> withDefaults(existing.kind(), named)))
+                            .orElse(Set.of());
+            Draft plain = existing == null
                     ? draftCreation(request, document, previous)
-                    : draftUpdate(request.mode(), document, existing);
-            Result result = describe(
-                    existing, draft.next().changesSince(existing), draft.next().settings());
+                    : draftUpdate(request.mode(), document.resetting(omitted), existing);
+            Draft draft = declaration
+                    .map(it -> plain.withApplied(it.namedSettings(existing)))
+                    .orElse(plain);
+            Result result = describe(existing, draft.next(), omitted);
             if (request.audited() != null && !result.changes().isEmpty() && !result.equals(request.audited())) {
                 throw new WriteConflictException();
             }
             if (last != Step.COMPARE) {
                 List<Change> conditions =
                         request.by().and(existing == null ? requireCanCreate(draft.next(), newName) : List.of());
-                validate(draft, document.trust(), result.changes());
+                if (last == Step.VALIDATE || !result.changes().isEmpty()) {
+                    validate(draft, document.trust(), result.changes());
+                }
                 if (last == Step.STORE) {
                     store(name, draft, conditions);
                 }
@@ -220,8 +247,9 @@ public final class NamespaceEditor {
     private Result describeManagedCreation(Mode mode, NamespaceDocument document) throws ChangeRefusedException {
         NamespaceSettings settings = initialSettings(mode, document);
         managed.requireKeyForNewNamespace();
-        return describe(
-                null, settings.keys().stream().map(NamespaceKey::name).sorted().toList(), settings);
+        List<String> keys =
+                settings.keys().stream().map(NamespaceKey::name).sorted().toList();
+        return new Result(true, keys, description(null, keys, settings), List.of(), true);
     }
 
     private NamespaceSettings initialSettings(Mode mode, NamespaceDocument document) {
@@ -296,7 +324,23 @@ public final class NamespaceEditor {
                                 : " has an external CA, and cannot become a managed namespace; define it with its trust-bundle, or choose another name"));
     }
 
-    private static Result describe(@Nullable NamespaceRecord existing, List<String> changes, NamespaceSettings next) {
+    private static Result describe(
+            @Nullable NamespaceRecord existing, NamespaceRecord next, Set<NamespaceKey<?>> omitted) {
+        List<String> changes = next.changesSince(existing);
+        return new Result(
+                existing == null,
+                changes,
+                description(existing, changes, next.settings()),
+                omitted.stream()
+                        .map(NamespaceKey::name)
+                        .filter(changes::contains)
+                        .sorted()
+                        .toList(),
+                existing == null || !changes.isEmpty() || !Objects.equals(existing.applied(), next.applied()));
+    }
+
+    private static String description(
+            @Nullable NamespaceRecord existing, List<String> changes, NamespaceSettings next) {
         StringJoiner description = new StringJoiner(", ");
         for (NamespaceKey<?> key : NamespaceKey.all()) {
             if (changes.contains(key.name())) {
@@ -306,7 +350,7 @@ public final class NamespaceEditor {
                 description.add(isSetting ? key + " " + next.text(key) + was : key.name());
             }
         }
-        return new Result(existing == null, changes, description.toString());
+        return description.toString();
     }
 
     /** Checks that a new namespace may be created, and returns the conditions to add to the write that stores it. */
@@ -335,7 +379,11 @@ public final class NamespaceEditor {
             draft.next().settings().find(NamespaceKey.KUBERNETES).ifPresent(updater.kubernetesKeys()::check);
         }
         if (trust != null) {
-            requireCanReplace(draft, trust, loader.validate(updater.config().identity(), trust));
+            trustUpdates.check(
+                    draft.previous(),
+                    draft.next(),
+                    trust,
+                    loader.validate(updater.config().identity(), trust));
             loader.probeKeys(updater.config().identity(), trust, true);
         }
     }
@@ -381,7 +429,7 @@ public final class NamespaceEditor {
             if (isStarting && draft.next().growthSince(previous) > MAX_EARLY_GROWTH) {
                 return Outcome.RETRY;
             }
-            requireCanReplace(draft, trust, material);
+            trustUpdates.check(previous, draft.next(), trust, material);
             // Try to fetch the signing keys from the new key set URL, so that a wrong URL does not replace working
             // keys. Skip this test if the namespace is not served yet, as at startup, because the gateway must be able
             // to start while a token issuer is down.
@@ -413,42 +461,11 @@ public final class NamespaceEditor {
         String id = previous == null ? RandomIds.next(managed.random()) : previous.id();
         long first = previous == null ? 0 : previous.firstRevision();
         String team = previous == null ? null : previous.team();
+        NamespaceSettings applied = previous == null || source != Source.API ? null : previous.applied();
         return new Draft(
                 previous,
-                new NamespaceRecord(trust.name().value(), id, first, team, source, settings, null, stored),
+                new NamespaceRecord(trust.name().value(), id, first, team, source, settings, null, stored, applied),
                 chunks);
-    }
-
-    /**
-     * Refuses new CAs, CRLs or token options that would undo a revocation or turn off a security check. For example,
-     * omitting {@code issuer} would make the gateway accept tokens of any issuer. The {@code force-replace} option in
-     * the namespace's definition overrides this refusal (I3).
-     *
-     * <p>A trust bundle whose CAs have all expired is also refused, except when a namespace is first imported from the
-     * configuration file. That import accepts the bundle, as {@code check-config} does, and an alarm is raised instead.
-     */
-    private void requireCanReplace(Draft draft, ExternalTrust trust, TrustMaterial material) throws IOException {
-        NamespaceName name = trust.name();
-        StoredTrust previous =
-                draft.previous() == null ? null : draft.previous().external();
-        if (previous != null) {
-            ExternalTrust active = records.load(name, previous);
-            List<String> regressions = new ArrayList<>(trust.omittedChecks(active));
-            regressions.addAll(material.checkReplacement(
-                    TrustPolicyLoader.stored(active, true), managed.clock().instant()));
-            if (regressions.isEmpty()) {
-                return;
-            }
-            String approval = previous.approvalOf(regressions, trust.tokenClaims());
-            if (!approval.equals(trust.options().get(ExternalTrust.FORCE))) {
-                throw new IllegalArgumentException(
-                        String.join("; ", regressions) + ". If the change is intended, repeat it with '"
-                                + ExternalTrust.FORCE + ": " + approval + "' among the namespace's keys");
-            }
-        } else if (draft.next().source() == Source.API) {
-            material.checkReplacement(
-                    TrustMaterial.ofManaged(name, List.of()), managed.clock().instant());
-        }
     }
 
     /**

@@ -7,6 +7,7 @@ import io.rollcall.server.tenant.incident.ObservedTime;
 import io.rollcall.server.tenant.incident.ObservedTime.Span;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
 import io.rollcall.server.tenant.team.Team;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +24,15 @@ import java.util.function.Predicate;
 public final class CarryOver {
     private final RecordSet restored;
     private final RecordSet previous;
+    private final Duration maxTokenLifetime;
     private final Instant now;
     private final boolean isLater;
     private final List<String> carried = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
-    public CarryOver(List<RawRecord> backup, List<RawRecord> previous, Instant now) {
+    /** @param maxTokenLifetime the gateway's limit, which applies to a namespace without its own */
+    public CarryOver(List<RawRecord> backup, List<RawRecord> previous, Duration maxTokenLifetime, Instant now) {
+        this.maxTokenLifetime = maxTokenLifetime;
         this.restored = new RecordSet(backup);
         this.previous = new RecordSet(previous);
         this.now = now;
@@ -55,6 +59,10 @@ public final class CarryOver {
 
     public RecordSet previous() {
         return previous;
+    }
+
+    Duration maxTokenLifetime() {
+        return maxTokenLifetime;
     }
 
     public Instant now() {

@@ -41,17 +41,21 @@ record RemovedTrust(CarryOver carryOver) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     void apply(NamespaceRecord backedUp, NamespaceRecord later) {
-        ManagedNamespace managed = backedUp.managed();
+        NamespaceRecord result = carryOver.isLater()
+                ? backedUp.with(
+                        new StricterTokenRules(carryOver).apply(backedUp.name(), backedUp.settings(), later.settings()))
+                : backedUp;
+        ManagedNamespace managed = result.managed();
         try {
-            NamespaceRecord result = managed != null
-                    ? backedUp.with(ofManaged(managed, Objects.requireNonNull(later.managed())))
-                    : backedUp.with(ofExternal(backedUp, later));
-            if (!result.equals(backedUp)) {
-                carryOver.restored().put(Kind.NAMESPACE, backedUp.name(), result);
-            }
+            result = managed != null
+                    ? result.with(ofManaged(managed, Objects.requireNonNull(later.managed())))
+                    : result.with(ofExternal(backedUp, later));
         } catch (IOException | IllegalArgumentException e) {
             carryOver.warn("The trust of " + backedUp.name() + " could not be compared (" + e.getMessage()
                     + "), so removed CAs and revoked certificates may be valid again. Apply its current definition.");
+        }
+        if (!result.equals(backedUp)) {
+            carryOver.restored().put(Kind.NAMESPACE, backedUp.name(), result);
         }
     }
 
@@ -83,6 +87,7 @@ record RemovedTrust(CarryOver carryOver) {
         ExternalTrust trust = backedUp.trustIn(carryOver.restored());
         ExternalTrust laterTrust = later.trustIn(carryOver.previous());
         if (carryOver.isLater()) {
+            trust = new StricterTokenRules(carryOver).apply(trust, laterTrust);
             trust = withoutRemovedSigningKeys(withoutRemovedCas(trust, laterTrust), laterTrust);
         }
         if (later.external() != null

@@ -155,8 +155,8 @@ class NamespaceEditorTest {
         NamespaceEditor.Request nine = TestNamespaces.toApply(
                 new NamespaceDocument(ALPHA, NamespaceSettings.NONE.with(NamespaceKey.QUOTA_NODES, 9)));
         NamespaceEditor.Result planned = gateway.editor.apply(seven, NamespaceEditor.Step.COMPARE, anyName);
-        NamespaceEditor.Request audited =
-                new NamespaceEditor.Request(seven.by(), seven.document(), seven.mode(), seven.covers(), planned);
+        NamespaceEditor.Request audited = new NamespaceEditor.Request(
+                seven.by(), seven.document(), seven.mode(), seven.covers(), seven.maySet(), planned);
 
         gateway.editor.apply(nine, NamespaceEditor.Step.STORE, anyName);
         assertThatThrownBy(() -> gateway.editor.apply(audited, NamespaceEditor.Step.STORE, anyName))
@@ -604,7 +604,7 @@ class NamespaceEditorTest {
         Instant now = clock.instant();
         Issuance issued = new Issuance("ana", now, List.of(Authority.of(1, "", "", "", now)), now, null, null, null);
         NamespaceRecord beta = new NamespaceRecord(
-                "beta", "id", 0, null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null);
+                "beta", "id", 0, null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null, null);
         gateway.records.put(null, beta, Map.of(), List.of());
         exhaust(gateway);
         KubernetesRule rule =

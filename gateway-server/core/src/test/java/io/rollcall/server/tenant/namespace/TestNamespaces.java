@@ -73,7 +73,12 @@ public final class TestNamespaces implements Reloadable {
     /** Returns a request by an administrator of all namespaces to create or update a namespace. */
     public static NamespaceEditor.Request toApply(NamespaceDocument document) {
         return new NamespaceEditor.Request(
-                new Administrator("ana", List.of()), document, NamespaceEditor.Mode.APPLY, record -> true, null);
+                new Administrator("ana", List.of()),
+                document,
+                NamespaceEditor.Mode.APPLY,
+                record -> true,
+                key -> true,
+                null);
     }
 
     /** Returns the document of a namespace with an external CA and no settings. */

@@ -215,7 +215,8 @@ class TeamsTest {
         String crl = name.endsWith("large") ? "A".repeat(600_000) : "";
         StoredTrust trust =
                 new StoredTrust(Map.of(), Map.of(ExternalTrust.CRL, new StoredTrust.Content(crl, List.of())));
-        NamespaceRecord record = new NamespaceRecord(name, "id", 0, null, source, NamespaceSettings.NONE, null, trust);
+        NamespaceRecord record =
+                new NamespaceRecord(name, "id", 0, null, source, NamespaceSettings.NONE, null, trust, null);
         gateway.teams().putNamespace(gateway.namespaces().find(name).orElse(null), record, Map.of(), conditions);
     }
 

@@ -8,6 +8,7 @@ import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.RecordSet;
+import io.rollcall.server.store.records.AddedField;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param issued the CAs of a managed namespace, or null if the namespace has its own CA
  * @param external the CAs, CRL and token signing keys of a namespace with its own CA and token issuer, or null for a
  *     managed namespace
+ * @param applied the settings that the last {@code rollcall namespace apply} named, or null if there are none
  */
 public record NamespaceRecord(
         String name,
@@ -41,7 +43,8 @@ public record NamespaceRecord(
         Source source,
         NamespaceSettings settings,
         @Nullable Issuance issued,
-        @Nullable StoredTrust external) {
+        @Nullable StoredTrust external,
+        @AddedField @Nullable NamespaceSettings applied) {
     /** Where the namespace is defined. A namespace from the configuration file cannot be changed through the API. */
     public enum Source {
         API,
@@ -58,6 +61,7 @@ public record NamespaceRecord(
         if ((issued == null) == (external == null)) {
             throw new IllegalArgumentException("a namespace needs either issued or external trust");
         }
+        applied = NamespaceSettings.NONE.equals(applied) ? null : applied;
     }
 
     public boolean isServed() {
@@ -92,24 +96,28 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord with(NamespaceSettings changed) {
-        return new NamespaceRecord(name, id, firstRevision, team, source, changed, issued, external);
+        return new NamespaceRecord(name, id, firstRevision, team, source, changed, issued, external, applied);
     }
 
     public NamespaceRecord with(ManagedNamespace changed) {
         return new NamespaceRecord(
-                name, id, firstRevision, team, source, changed.settings(), changed.issuance(), external);
+                name, id, firstRevision, team, source, changed.settings(), changed.issuance(), external, applied);
     }
 
     public NamespaceRecord with(StoredTrust changed) {
-        return new NamespaceRecord(name, id, firstRevision, team, source, settings, issued, changed);
+        return new NamespaceRecord(name, id, firstRevision, team, source, settings, issued, changed, applied);
+    }
+
+    public NamespaceRecord withApplied(@Nullable NamespaceSettings named) {
+        return new NamespaceRecord(name, id, firstRevision, team, source, settings, issued, external, named);
     }
 
     NamespaceRecord startingAt(long revision) {
-        return new NamespaceRecord(name, id, revision, team, source, settings, issued, external);
+        return new NamespaceRecord(name, id, revision, team, source, settings, issued, external, applied);
     }
 
     public NamespaceRecord withTeam(@Nullable String owner) {
-        return new NamespaceRecord(name, id, firstRevision, owner, source, settings, issued, external);
+        return new NamespaceRecord(name, id, firstRevision, owner, source, settings, issued, external, applied);
     }
 
     /**
@@ -122,11 +130,12 @@ public record NamespaceRecord(
 
     /** Estimates the memory in bytes of the record's parts that can be large: the trust and the Kubernetes rule. */
     long estimatedBytes() {
-        int rule = settings.toJson()
-                .path(NamespaceKey.KUBERNETES.name())
-                .toString()
-                .length();
+        int rule = ruleLength(settings) + (applied == null ? 0 : ruleLength(applied));
         return (external == null ? 0 : external.estimatedBytes()) + NamespaceBudget.PARSED_FACTOR * rule;
+    }
+
+    private static int ruleLength(NamespaceSettings settings) {
+        return settings.toJson().path(NamespaceKey.KUBERNETES.name()).toString().length();
     }
 
     Set<String> chunks() {
@@ -134,7 +143,7 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord retired() {
-        return new NamespaceRecord(name, id, firstRevision, team, Source.RETIRED, settings, issued, external);
+        return new NamespaceRecord(name, id, firstRevision, team, Source.RETIRED, settings, issued, external, null);
     }
 
     /**

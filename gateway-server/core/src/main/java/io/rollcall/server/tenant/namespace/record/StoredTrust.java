@@ -58,7 +58,12 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
      * @param start the first piece
      * @param chunks the keys under which the remaining pieces are stored. Each key is derived from its piece's content
      */
-    public record Content(String start, List<String> chunks) {}
+    public record Content(String start, List<String> chunks) {
+        /** Returns a short hash of the content. */
+        public String id() {
+            return digest(start + chunks);
+        }
+    }
 
     /**
      * Refuses a record that contains an option or file that this gateway version does not know. The unknown entry might

@@ -1,4 +1,4 @@
-package io.rollcall.server.admin.auth;
+package io.rollcall.server.admin.web;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * Validates the {@code next} parameter, which names the page to open after sign-in. Anything other than a page of this
  * console is replaced with the overview page, which prevents open redirects.
  */
-final class NextPage {
+public final class NextPage {
+    public static final String SIGN_IN = "/signin";
+    public static final String SIGN_OUT = "/signout";
+    public static final String PASSWORD = "/password";
 
     private static final String OVERVIEW = "/";
 
@@ -22,20 +25,20 @@ final class NextPage {
 
     private NextPage() {}
 
-    static String sanitize(@Nullable String requested) {
+    public static String sanitize(@Nullable String requested) {
         if (requested == null || !LOCAL_PATH.matcher(requested).matches()) {
             return OVERVIEW;
         }
         String path = requested.split("\\?", 2)[0];
         boolean isPage = !path.startsWith("/api/")
-                && !path.startsWith(AuthFilter.SIGN_IN)
-                && !path.equals(AuthFilter.SIGN_OUT)
-                && !path.equals(AccountPage.PASSWORD_PATH);
+                && !path.startsWith(SIGN_IN)
+                && !path.equals(SIGN_OUT)
+                && !path.equals(PASSWORD);
         return isPage ? requested : OVERVIEW;
     }
 
     /** Returns the URL of {@code page} with a {@code next} query parameter, which names the page to open afterwards. */
-    static String withNext(String page, String next) {
+    public static String withNext(String page, String next) {
         return page + "?next=" + URLEncoder.encode(sanitize(next), StandardCharsets.UTF_8);
     }
 }
