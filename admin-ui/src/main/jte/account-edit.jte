@@ -18,7 +18,7 @@
         @template.part.access(access = model.access(), choices = model.choices())
         <button class="button primary" type="submit" disabled="${model.isLastManager()}">Save</button>
     </form>
-    <p class="small">When you save, ${name} is signed out of all sessions.</p>
+    <p class="small">When you change the roles, ${name} is signed out of all sessions.</p>
 </section>
 <section class="card narrow">
     <h2>Reset password</h2>

@@ -7,6 +7,7 @@ import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.admin.AccountTypes.RemainingCredential;
 import io.rollcall.admin.AccountTypes.Secret;
+import io.rollcall.admin.ApiHeaders;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.viewer.AdminFacade;
@@ -15,6 +16,7 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.tenant.change.Administrator;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +68,13 @@ public record AccountOperations(Accounts accounts, Creations creations, AuditedA
      */
     public List<RemainingCredential> changeAccess(Context ctx, Account account, RoleBindings access) {
         actions.requireMayGrantAccess(ctx);
+        // Saving the same roles would only end the user's sessions.
+        if (access.equals(account.access())
+                && Viewer.of(ctx).facade().catchUp()
+                && accounts.find(account.name()).equals(Optional.of(account))) {
+            ctx.header(ApiHeaders.UNCHANGED, "true");
+            return List.of();
+        }
         if (!access.canManageAccounts()) {
             requireAnotherManager(account);
         }

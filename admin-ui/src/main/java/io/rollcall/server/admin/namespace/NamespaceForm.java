@@ -124,6 +124,18 @@ public record NamespaceForm(
         return document;
     }
 
+    /** Returns the stored values with the user's changes, in the shape of a document. */
+    static ObjectNode valuesToShow(Context ctx, NamespaceSettings stored, FormEdit edit) {
+        Map<String, String> fields = edit.appliedTo(fieldsOf(stored));
+        // If another user has removed a map such as the Kubernetes rule, one changed part could not be saved alone.
+        Map<String, String> submitted = submitted(ctx);
+        NamespaceKey.settings().stream()
+                .filter(key -> !stored.keys().contains(key) && fieldsOf(key).anyMatch(edit.changes()::containsKey))
+                .flatMap(NamespaceForm::fieldsOf)
+                .forEach(field -> fields.put(field, submitted.getOrDefault(field, "")));
+        return toJson(fields);
+    }
+
     /** Returns a document with only the keys that the user has changed. An emptied key is reset. */
     static NamespaceDocument changes(String name, NamespaceSettings stored, FormEdit edit) {
         ObjectNode all = toJson(edit.appliedTo(fieldsOf(stored)));
@@ -132,7 +144,7 @@ public record NamespaceForm(
             boolean isChanged = fieldsOf(key).anyMatch(edit.changes()::containsKey);
             if (isChanged && all.has(key.name())) {
                 document.set(key.name(), all.get(key.name()));
-            } else if (isChanged && stored.keys().contains(key)) {
+            } else if (isChanged) {
                 document.put(key.name(), NamespaceKey.DEFAULT);
             }
         }

@@ -105,7 +105,7 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                                 !key.isFixed() || namespace.settings().keys().contains(key))
                         .toList(),
                 key -> !isImported && !key.isFixed() && namespaces.maySet(namespace, key),
-                NamespaceForm.toJson(edit(ctx, namespace).appliedTo(stored)),
+                NamespaceForm.valuesToShow(ctx, namespace.settings(), edit(ctx, namespace)),
                 namespaces.defaults(namespace.kind()),
                 namespaces.derivedTimeouts(namespace.kind()),
                 namespaces.quotas(namespace.name()),

@@ -56,6 +56,7 @@ public record Subjects(Function<String, Optional<String>> accountIds) {
         ctx.pathParamMap()
                 .forEach((parameter, name) -> Optional.ofNullable(KINDS_BY_PATH_PARAMETER.get(parameter))
                         .ifPresent(kind -> subjects.add(present(viewer, kind, name))));
+        Optional.ofNullable(ctx.queryParam(TEAM)).ifPresent(team -> subjects.add(present(viewer, TEAM, team)));
         Optional.ofNullable(ctx.queryParam("member"))
                 .ifPresent(member -> subjects.add(present(viewer, NAMESPACE, member.replaceFirst("/.*", ""))));
         return subjects.stream()

@@ -57,6 +57,9 @@ public final class AdminClient implements AutoCloseable {
      */
     private static final Duration MAX_IDLE_TIME = Duration.ofMillis(500);
 
+    /** The bytes per second that the gateway requires of a body. The time for a large one is added to the timeout. */
+    private static final int MIN_UPLOAD_RATE = 32 << 10;
+
     private static final int NO_CONTENT = 204;
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
@@ -192,7 +195,8 @@ public final class AdminClient implements AutoCloseable {
             try {
                 HttpsConnection open = connect(deadline);
                 isConnected = true;
-                response = open.send(request, MAX_RESPONSE_BYTES, attemptTime(deadline));
+                response = open.send(
+                        request, MAX_RESPONSE_BYTES, attemptTime(deadline).plus(uploadTime(request)));
             } catch (IOException e) {
                 close();
                 if (isReused && !isChange && !(e instanceof InterruptedIOException)) {
@@ -246,6 +250,10 @@ public final class AdminClient implements AutoCloseable {
 
     private Duration attemptTime(long deadline) {
         return Duration.ofNanos(Math.max(MIN_ATTEMPT_TIME.toNanos(), deadline - nanoTime.getAsLong()));
+    }
+
+    private static Duration uploadTime(HttpsConnection.Request request) {
+        return Duration.ofSeconds(Objects.requireNonNullElse(request.body(), "").length() / MIN_UPLOAD_RATE);
     }
 
     private String timedOut() {

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
             "Creates or updates the namespaces that a file declares.",
             "A namespace has either 'managed: true' or an external CA and token issuer. Its kind never changes.",
             "A setting that you delete from the file is reset, unless it was changed in another way since the last apply. Other omitted settings keep their values.",
+            "An entry with only an external CA resets nothing. To reset its last setting, give it the value 'default'.",
             "No namespace is deleted. If a namespace is refused, the others are still applied, and the command fails."
         },
         footer = "  rollcall namespace apply -f namespaces.yaml --dry-run")

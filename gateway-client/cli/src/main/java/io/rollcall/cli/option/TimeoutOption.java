@@ -12,7 +12,7 @@ public final class TimeoutOption {
             order = OptionOrder.RARE,
             paramLabel = "DURATION",
             description = "Timeout for each call, including its retries. At the node port 1s to 5m, by default 10s."
-                    + " With admin.json 1s to 1h, by default 30s.")
+                    + " With admin.json 1s to 1h, by default 30s, plus 1s for each 32 KiB that it sends.")
     private @Nullable Duration timeout;
 
     /** The client library checks the range. */

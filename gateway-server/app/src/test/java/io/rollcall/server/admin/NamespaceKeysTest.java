@@ -185,6 +185,10 @@ class NamespaceKeysTest extends GatewayConsoleTest {
         ObjectNode before = stored(name);
         ObjectNode changed = before.deepCopy().setAll(sample(key));
         ObjectNode reset = JSON.createObjectNode().put(key.name(), "default");
+        if (route.isForm() && !key.parts().isEmpty()) { // The form has a field for each part, and none for the key.
+            ObjectNode parts = reset.putObject(key.name());
+            key.parts().forEach(part -> parts.put(part.name(), ""));
+        }
         boolean isIgnored = route == Route.PUT_TRUST_ONLY && !WATCHED_SETTINGS.contains(key.name());
         int success = route.isForm() ? 303 : 200;
 

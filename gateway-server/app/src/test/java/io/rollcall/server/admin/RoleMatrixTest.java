@@ -70,8 +70,8 @@ class RoleMatrixTest {
 
     /** These routes create something, or their subjects have names or versions that are never reused. */
     private static final Pattern WITHOUT_SUBJECT = Pattern.compile(
-            "POST (/api/v1)?/(create-namespace(/external)?|namespaces|compare-namespaces|teams|accounts|api-tokens.*"
-                    + "|oidc-users/sign-out|gateways/.*)|POST /api/v1/certificates/.*");
+            "POST (/api/v1)?/(create-namespace/external|namespaces|compare-namespaces|teams|api-tokens.*"
+                    + "|oidc-users/sign-out|gateways/.*)|POST /api/v1/(certificates/.*|accounts)");
 
     /**
      * The permissions in ascending order. A role in a team or in all namespaces has all of them up to a certain one.
@@ -249,6 +249,7 @@ class RoleMatrixTest {
         Map<String, String> fields = new HashMap<>(decoded(TeamSetup.fields(body, setup.admin.csrf())));
         String page = switch (path) {
             case "/connect" -> path + "?namespace=" + fields.get("namespace");
+            case "/create-namespace", "/accounts" -> path + "?team=" + value("empty");
             case "/certificates/block" -> path + "?member=" + fields.get("member");
             default -> path.replaceFirst("/access$", "");
         };

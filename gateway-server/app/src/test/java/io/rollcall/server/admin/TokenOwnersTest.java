@@ -90,7 +90,7 @@ class TokenOwnersTest extends GatewayConsoleTest {
                                         "Bearer " + token)
                                 .headers()
                                 .firstValue("Location"))
-                        .contains("/signin");
+                        .contains("/signin?next=%2F&lost_form=true");
             }
         }
         for (String[] request : new String[][] {

@@ -2,7 +2,6 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
@@ -88,8 +87,9 @@ class TrustPagesTest extends GatewayConsoleTest {
     @ParameterizedTest
     @CsvSource({"jwks, a key with no key ID", "crl, is not signed by a CA in the trust bundle"})
     void i3_aTrustThatCannotWork_needsForce_inBothForms(String field, String cause) throws IOException {
-        String unusable =
-                field.equals("jwks") ? fields.get("jwks").replace("\"kid\"", "\"name\"") : crl(6) + foreignCrl();
+        String unusable = field.equals("jwks")
+                ? fields.get("jwks").replace("\"kid\"", "\"name\"")
+                : crl(6) + TestCrls.of(fixture.certs.namespace("beta").issuer());
         post(admin, CREATE, fields);
         fields.put("name", "other");
         fields.put(field, unusable);
@@ -107,11 +107,6 @@ class TrustPagesTest extends GatewayConsoleTest {
         assertThat(post(admin, TRUST, Map.of("audience", "another")))
                 .as("the stored files are not checked again")
                 .startsWith("303");
-    }
-
-    private String foreignCrl() throws IOException {
-        fixture.certs.issue(NodeRange.of("foreign", 1, 1));
-        return TestCrls.of(fixture.certs.namespace("foreign").issuer());
     }
 
     @Test

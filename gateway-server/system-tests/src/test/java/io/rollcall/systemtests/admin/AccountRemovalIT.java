@@ -3,6 +3,7 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.protocol.JoinToken;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -11,6 +12,7 @@ import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,9 +50,12 @@ class AccountRemovalIT {
         String usable =
                 second.ok("POST " + path + "/join-tokens", "{}").get("id").asText();
         for (String identity : List.of("operator/kept", "reader/kept", "operator/revoked")) {
-            assertThat(new EnrollmentClient(namespace)
-                            .enroll(gateway, backend.token(namespace, identity))
-                            .identity())
+            String page = console.submit(
+                            "/connect",
+                            Map.of("namespace", namespace, "identity", identity, "uses", "1", "lifetime", "1h"))
+                    .body();
+            JoinToken token = JoinToken.parse(page.replaceFirst("(?s).*ROLLCALL_JOIN_TOKEN=([\\w.-]+).*", "$1"));
+            assertThat(new EnrollmentClient(namespace).enroll(gateway, token).identity())
                     .isEqualTo(identity);
         }
         api.ok("POST " + path + "/revoke-nodes", "{'nodes': ['operator/revoked'], 'reason': 'a test'}");

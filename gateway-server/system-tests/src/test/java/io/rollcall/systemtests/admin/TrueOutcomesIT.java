@@ -74,6 +74,22 @@ class TrueOutcomesIT {
     }
 
     @Test
+    void theSameRoles_doNotSignTheUserOut() throws Exception {
+        ConsoleHttp dan = new ConsoleHttp(gateway);
+        dan.signIn("dan", console.addAccount("dan", "viewer", "idle"));
+
+        api.ok("PUT /accounts/dan/access", "{'role': 'viewer', 'namespaces': ['idle']}");
+        assertThat(dan.get("/account", BodyHandlers.discarding(), "Accept", "text/plain")
+                        .statusCode())
+                .isEqualTo(200);
+
+        api.ok("PUT /accounts/dan/access", "{'role': 'operator', 'namespaces': ['idle']}");
+        assertThat(dan.get("/account", BodyHandlers.discarding(), "Accept", "text/plain")
+                        .statusCode())
+                .isEqualTo(401);
+    }
+
+    @Test
     void membersWithDisks_areNamed_beforeADeletion_andForWhenEmpty() throws Exception {
         cli.ok("namespace create db");
         try (MemberChannel member = new EnrollmentClient("db")

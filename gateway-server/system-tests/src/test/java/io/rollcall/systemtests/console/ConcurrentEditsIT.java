@@ -3,6 +3,7 @@ package io.rollcall.systemtests.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.server.admin.GatewayFixture;
@@ -98,6 +99,26 @@ class ConcurrentEditsIT extends ChromiumIT {
         assertThat(page.locator("[name=bootstrap-policy]:checked")).hasValue("once");
         assertThat(page.locator("[name=quota-nodes]")).hasValue("8");
         assertThat(page.locator("[name=node-timeout]")).hasValue("50s");
+    }
+
+    @Test
+    void aRuleThatWasRemovedMeanwhile_canBeSavedAgainWhole() throws IOException {
+        String path = "/namespaces/shop/settings";
+        Map<String, String> rule = Map.of(
+                "kubernetes.namespace", "db",
+                "kubernetes.service-account", "raft",
+                "kubernetes.stateful-set", "raft",
+                "kubernetes.node-ids", "1-3",
+                "kubernetes.issuer", "pods",
+                "kubernetes.jwks", "https://localhost:1");
+        fixture.submit(path, rule);
+        load(path);
+        page.fill("[name='kubernetes.node-ids']", "1-5");
+        fixture.submit(path, Maps.transformValues(rule, _ -> ""));
+
+        assertThat(save()).isEqualTo(409);
+        assertThat(save()).isEqualTo(303);
+        assertThat(page.locator("[name='kubernetes.node-ids']")).hasValue("1-5");
     }
 
     @Test

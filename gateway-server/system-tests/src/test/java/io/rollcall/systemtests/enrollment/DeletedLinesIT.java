@@ -89,22 +89,23 @@ class DeletedLinesIT {
 
     @ParameterizedTest(name = "{0}, then {1}")
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            apply bootstrap-policy: when-empty                  | ""                  | updated: bootstrap-policy (reset)
-            apply RULE, quota-nodes: 7                          | quota-nodes: 8      | updated: kubernetes (reset), quota-nodes
-            apply node-timeout: 6s                              | ""                  | updated: heartbeat-interval (reset), node-timeout (reset)
-            apply node-timeout: 6s; set heartbeat-interval=1500ms | ""                | updated: node-timeout (reset)
-            apply quota-nodes: 7; set quota-nodes=8             | ""                  | unchanged
-            apply; set quota-nodes=7                            | ""                  | unchanged
-            apply; set quota-nodes=7; apply quota-nodes: 7      | ""                  | updated: quota-nodes (reset)
-            apply; set quota-nodes=7; dry quota-nodes: 7        | ""                  | unchanged
-            apply quota-nodes: 7; apply; set quota-nodes=7      | ""                  | unchanged
-            apply delete-when-idle: 1h                          | ""                  | unchanged
-            put ,'quota-nodes': '7'                             | ""                  | unchanged
-            apply quota-nodes: 7; put; watch                    | ""                  | updated: quota-nodes (reset)
-            apply quota-nodes: 7; team                          | ""                  | updated: quota-nodes (reset)
-            team credential-lifetime: 2h; team                  | ""                  | unchanged
-            apply TRUST, quota-nodes: 7                         | TRUST               | unchanged
-            apply TRUST, quota-nodes: 7; apply TRUST            | TRUST, quota-connections: 9 | updated: quota-connections, quota-nodes (reset)
+            apply bootstrap-policy: when-empty                           | ""                    | updated: bootstrap-policy (reset)
+            apply RULE, quota-nodes: 7                                   | quota-nodes: 8        | updated: kubernetes (reset), quota-nodes
+            apply node-timeout: 6s                                       | ""                    | updated: heartbeat-interval (reset), node-timeout (reset)
+            apply node-timeout: 6s; set heartbeat-interval=1500ms        | ""                    | updated: node-timeout (reset)
+            apply heartbeat-interval: 20s; apply heartbeat-interval: 10s | ""                    | updated: heartbeat-interval (reset), node-timeout (reset)
+            apply quota-nodes: 7; set quota-nodes=8                      | ""                    | unchanged
+            apply; set quota-nodes=7                                     | ""                    | unchanged
+            apply; set quota-nodes=7; apply quota-nodes: 7               | ""                    | updated: quota-nodes (reset)
+            apply; set quota-nodes=7; dry quota-nodes: 7                 | ""                    | unchanged
+            apply quota-nodes: 7; apply; set quota-nodes=7               | ""                    | unchanged
+            apply delete-when-idle: 1h                                   | ""                    | unchanged
+            put ,'quota-nodes': '7'                                      | ""                    | unchanged
+            apply quota-nodes: 7; put; watch                             | ""                    | updated: quota-nodes (reset)
+            apply quota-nodes: 7; team                                   | ""                    | updated: quota-nodes (reset)
+            team credential-lifetime: 2h; team                           | ""                    | unchanged
+            apply TRUST, quota-nodes: 7                                  | TRUST                 | unchanged
+            apply TRUST, node-timeout: 9m; apply TRUST                   | TRUST, quota-nodes: 9 | updated: heartbeat-interval (reset), node-timeout (reset), quota-nodes
             """)
     void aDeletedLine_resetsOnlyWhatTheLastApplySet(String history, String keys, String expected) throws Exception {
         for (String step : history.split("; ", -1)) {

@@ -4,13 +4,10 @@ import io.rollcall.server.base.config.NamespaceDocument;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.namespace.record.NamespaceRecord;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A document that stands for all settings of its author, so that a deleted line is a change. As with {@code kubectl
@@ -24,34 +21,28 @@ record Declaration(NamespaceDocument document, Predicate<NamespaceKey<?>> maySet
     private static final List<NamespaceKey<?>> TIMEOUTS =
             List.of(NamespaceKey.HEARTBEAT_INTERVAL, NamespaceKey.NODE_TIMEOUT);
 
-    /**
-     * Returns the keys to reset.
-     *
-     * @param completion adds the values that a new namespace would get for the keys that its settings omit
-     */
-    Set<NamespaceKey<?>> omittedKeys(NamespaceRecord namespace, UnaryOperator<NamespaceSettings> completion) {
+    /** Returns the keys to reset. */
+    Set<NamespaceKey<?>> omittedKeys(NamespaceRecord namespace) {
         NamespaceSettings last = lastOf(namespace);
-        Set<NamespaceKey<?>> omitted =
-                new HashSet<>(last.only(key -> mayReset(key, last, namespace)).keys());
-        // A timeout that was only derived from the deleted one must go with it.
-        if (NamespaceSettings.includesTimeout(omitted)) {
-            NamespaceSettings derived = completion.apply(last);
-            TIMEOUTS.stream().filter(key -> mayReset(key, derived, namespace)).forEach(omitted::add);
-        }
-        return omitted;
+        return last.only(key -> !document.keys().contains(key)
+                        && !key.isFixed()
+                        && maySet.test(key)
+                        && namespace.settings().find(key).equals(last.find(key)))
+                .keys();
     }
 
-    private boolean mayReset(NamespaceKey<?> key, NamespaceSettings expected, NamespaceRecord namespace) {
-        return !document.keys().contains(key)
-                && !key.isFixed()
-                && maySet.test(key)
-                && namespace.settings().find(key).equals(expected.find(key));
-    }
-
-    /** Returns the namespace's next record of named settings. */
-    NamespaceSettings namedSettings(@Nullable NamespaceRecord namespace) {
-        NamespaceSettings last = namespace == null ? NamespaceSettings.NONE : lastOf(namespace);
-        return last.only(maySet.negate()).withAll(document.settings());
+    /**
+     * Returns the namespace's next record of named settings. It includes a timeout that is only derived from the named
+     * one, so that it follows that one when it is changed or deleted.
+     *
+     * @param next the namespace with this document applied
+     * @param whole the settings that a new namespace would get from this document
+     */
+    NamespaceSettings namedSettings(NamespaceRecord next, NamespaceSettings whole) {
+        NamespaceSettings derived = whole.only(key -> TIMEOUTS.contains(key)
+                && NamespaceSettings.includesTimeout(document.settings().keys())
+                && next.settings().find(key).equals(whole.find(key)));
+        return lastOf(next).only(maySet.negate()).withAll(derived).withAll(document.settings());
     }
 
     private static NamespaceSettings lastOf(NamespaceRecord namespace) {

@@ -200,14 +200,13 @@ public final class NamespaceEditor {
             }
             Set<NamespaceKey<?>> omitted = existing == null
                     ? Set.of()
-                    : declaration
-                            .map(it -> it.omittedKeys(existing, named -> withDefaults(existing.kind(), named)))
-                            .orElse(Set.of());
+                    : declaration.map(it -> it.omittedKeys(existing)).orElse(Set.of());
             Draft plain = existing == null
                     ? draftCreation(request, document, previous)
                     : draftUpdate(request.mode(), document.resetting(omitted), existing);
             Draft draft = declaration
-                    .map(it -> plain.withApplied(it.namedSettings(existing)))
+                    .map(it -> plain.withApplied(it.namedSettings(
+                            plain.next(), withDefaults(plain.next().kind(), document.settings()))))
                     .orElse(plain);
             Result result = describe(existing, draft.next(), omitted);
             if (request.audited() != null && !result.changes().isEmpty() && !result.equals(request.audited())) {

@@ -11,6 +11,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.io.ByteArrayEndPoint;
@@ -241,15 +242,24 @@ class ConnectionLimiterTest {
                 .isEmpty();
     }
 
-    /** Verifies that the timeout for sending a request body also applies to authenticated connections. */
     @Test
-    void incompleteBody_timesOut_evenForSignedInUsers() throws Exception {
-        Socket socket = open("192.0.2.1");
-        connections.begin(socket.connection, new PendingRequest(ADMIN, ticker.read()));
-        advanceAndCheck(Duration.ofSeconds(5));
-        assertThat(socket.isOpen).isTrue();
+    void incompleteBody_timesOut_evenForSignedInUsers_whoAloneEarnTimeWithBytes() throws Exception {
+        Socket stranger = open("192.0.2.2");
+        Socket user = open("192.0.2.1");
+        PendingRequest anonymous = new PendingRequest(Requester.ANONYMOUS, ticker.read());
+        PendingRequest signedIn = new PendingRequest(ADMIN, ticker.read());
+        AtomicBoolean isRefused = new AtomicBoolean();
+        signedIn.onTooSlow(() -> isRefused.set(true));
+        connections.begin(stranger.connection, anonymous);
+        connections.begin(user.connection, signedIn);
+        anonymous.received(3 * ClientLimits.MIN_BODY_RATE);
+        signedIn.received(3 * ClientLimits.MIN_BODY_RATE);
+
+        advanceAndCheck(Duration.ofSeconds(8));
+        assertThat(stranger.isOpen).isFalse();
+        assertThat(isRefused).isFalse();
         advanceAndCheck(Duration.ofSeconds(1));
-        assertThat(socket.isOpen).isFalse();
+        assertThat(isRefused).isTrue();
     }
 
     @Test

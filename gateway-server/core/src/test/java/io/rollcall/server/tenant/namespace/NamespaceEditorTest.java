@@ -310,7 +310,11 @@ class NamespaceEditorTest {
             store.rows.clear();
             section.remove("force-replace");
             TestNamespaces gateway = start();
-            update(path, gateway, define(cas, oldCas, oldCrls));
+            String first = define(cas, oldCas, oldCrls);
+            if (path.equals("apply") && oldCrls.contains("middle") && !oldCas.contains("middle")) {
+                followAdvice(catchThrowable(() -> update(path, gateway, first))); // The CRL cannot be verified.
+            }
+            update(path, gateway, first);
             String next = define(cas, newCas, newCrls);
 
             Throwable refusal = catchThrowable(() -> update(path, gateway, next));
