@@ -37,7 +37,8 @@ public record DeleteNamespacePage(ActionPage page) {
     private static ActionForm form(Context ctx) {
         Viewer viewer = Viewer.of(ctx);
         String name = NamespaceOperations.servedOrStoredNamespace(viewer, ctx.pathParam("name"));
-        Optional<String> warning = new DiskWarnings(viewer.facade(), name).ofDeletion();
+        Optional<String> warning =
+                new NamespaceFacade(viewer.facade()).diskWarnings(name).ofDeletion();
         boolean needsForce =
                 new NamespaceFacade(viewer.facade()).deletionObstacle(name).isPresent();
         return new ActionForm(

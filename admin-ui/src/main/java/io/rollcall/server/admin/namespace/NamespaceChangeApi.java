@@ -169,8 +169,9 @@ public record NamespaceChangeApi(AuditedActions actions, Clock clock) {
                         .find(NamespaceKey.BOOTSTRAP_POLICY)
                         .equals(Optional.of(BootstrapPolicy.WHEN_EMPTY.wireName()));
         return choosesWhenEmpty
-                ? new DiskWarnings(viewer.facade(), document.name().value())
-                        .ofWhenEmpty().stream().toList()
+                ? new NamespaceFacade(viewer.facade())
+                        .diskWarnings(document.name().value()).ofWhenEmpty().stream()
+                                .toList()
                 : List.of();
     }
 

@@ -20,6 +20,7 @@ import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceKey.Setter;
 import io.rollcall.server.base.config.NamespaceKind;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.identity.IdentityName;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.health.ClusterHealth;
@@ -28,6 +29,7 @@ import io.rollcall.server.tenant.change.Administrator;
 import io.rollcall.server.tenant.change.ChangeRefusedException;
 import io.rollcall.server.tenant.deletion.IdleRule;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
+import io.rollcall.server.tenant.identity.EnrolledIdentity;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.namespace.NamespaceEditor.Mode;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace;
@@ -50,12 +52,10 @@ import org.jspecify.annotations.Nullable;
  * {@link WriteConflictException} if another request changed the namespace or the actor's account first.
  */
 public final class NamespaceFacade {
-    private final AdminFacade viewer;
     private final Backend backend;
     private final RoleBindings access;
 
     public NamespaceFacade(AdminFacade viewer) {
-        this.viewer = viewer;
         this.backend = viewer.backend();
         this.access = viewer.access();
     }
@@ -209,7 +209,24 @@ public final class NamespaceFacade {
     Optional<String> deletionObstacle(String namespace) {
         return stored(namespace)
                 .map(NamespaceRecord::team)
-                .flatMap(_ -> new DiskWarnings(viewer, namespace).ofDeletion());
+                .flatMap(_ -> diskWarnings(namespace).ofDeletion());
+    }
+
+    DiskWarnings diskWarnings(String namespace) {
+        Optional<List<Integer>> members = access.visible(namespace)
+                .map(backend.deleter()::membersWithDisks)
+                .orElse(Optional.of(List.of()));
+        return new DiskWarnings(namespace, members, id -> label(namespace, IdentityName.node(id)));
+    }
+
+    private String label(String namespace, IdentityName node) {
+        return node
+                + backend.tenants()
+                        .state()
+                        .identity(namespace, node)
+                        .map(EnrolledIdentity::machineName)
+                        .map(machine -> " (" + machine + ")")
+                        .orElse("");
     }
 
     private static NamespaceName parse(String name) throws ChangeRefusedException {

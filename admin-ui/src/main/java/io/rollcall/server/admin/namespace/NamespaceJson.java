@@ -111,7 +111,7 @@ final class NamespaceJson {
                 new NamespaceFacade(facade).effectiveSettings(record).toJson(),
                 managed == null ? null : document(record, new NamespaceFacade(facade)),
                 managed == null ? null : enrollment(managed, facade, now),
-                new DiskWarnings(facade, name).ofDeletion().orElse(null));
+                new NamespaceFacade(facade).diskWarnings(name).ofDeletion().orElse(null));
     }
 
     /** Returns the explicitly set keys that the user may set, so that applying them changes nothing. */

@@ -120,7 +120,8 @@ public record NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock c
                 PageUser.of(ctx).orElseThrow().csrf(),
                 obstacle,
                 delay(viewer, namespace),
-                new DiskWarnings(viewer.facade(), namespace.name())
+                new NamespaceFacade(viewer.facade())
+                        .diskWarnings(namespace.name())
                         .ofWhenEmpty()
                         .orElse(""));
         pages.renderLive(ctx, () -> view(viewer, namespace.name()), "namespace/settings.jte", model);

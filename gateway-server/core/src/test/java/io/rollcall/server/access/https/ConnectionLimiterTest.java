@@ -244,19 +244,19 @@ class ConnectionLimiterTest {
 
     @Test
     void incompleteBody_timesOut_evenForSignedInUsers_whoAloneEarnTimeWithBytes() throws Exception {
-        Socket stranger = open("192.0.2.2");
+        Socket unauthenticated = open("192.0.2.2");
         Socket user = open("192.0.2.1");
         PendingRequest anonymous = new PendingRequest(Requester.ANONYMOUS, ticker.read());
         PendingRequest signedIn = new PendingRequest(ADMIN, ticker.read());
         AtomicBoolean isRefused = new AtomicBoolean();
         signedIn.onTooSlow(() -> isRefused.set(true));
-        connections.begin(stranger.connection, anonymous);
+        connections.begin(unauthenticated.connection, anonymous);
         connections.begin(user.connection, signedIn);
         anonymous.received(3 * ClientLimits.MIN_BODY_RATE);
         signedIn.received(3 * ClientLimits.MIN_BODY_RATE);
 
         advanceAndCheck(Duration.ofSeconds(8));
-        assertThat(stranger.isOpen).isFalse();
+        assertThat(unauthenticated.isOpen).isFalse();
         assertThat(isRefused).isFalse();
         advanceAndCheck(Duration.ofSeconds(1));
         assertThat(isRefused).isTrue();
