@@ -8,6 +8,7 @@ import io.rollcall.admin.ClusterTypes.Issue;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Namespaces, with their settings, quotas and CAs. */
@@ -89,7 +90,13 @@ public final class NamespaceTypes {
             List<String> resets,
             List<String> warnings,
             @JsonUnwrapped @Nullable Origin origin,
-            @JsonUnwrapped @Nullable Configuration configuration) {}
+            @JsonUnwrapped @Nullable Configuration configuration) {
+        public NamespaceChangeResult {
+            // A gateway that is still being upgraded omits these lists.
+            resets = Objects.requireNonNullElse(resets, List.of());
+            warnings = Objects.requireNonNullElse(warnings, List.of());
+        }
+    }
 
     /**
      * @param kubernetesJoinToken The join token for pods, which contains no secret.

@@ -134,7 +134,9 @@ final class Tenants {
     private void createPartner() throws Exception {
         DevCerts certs = DevCerts.in(builds.path("external"));
         certs.issue(NodeRange.of("partner", 1, 2));
-        admin.apply(certs.configuration());
+        builds.run(
+                "old/bin/rollcall namespace apply -f \"$1\"",
+                certs.configuration().toString());
         for (int id : List.of(1, 2)) {
             Path trusted = certs.namespace("partner").nodeDirectory(id).resolve("ca.pem");
             Files.copy(builds.path("config/ca.pem"), trusted, StandardCopyOption.REPLACE_EXISTING);
