@@ -1,5 +1,6 @@
 package io.rollcall.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Instant;
 import java.util.List;
@@ -81,14 +82,16 @@ public final class AccountTypes {
      * @param revoked The credentials that this request revokes with the token.
      * @param remaining The credentials that keep working.
      * @param warnings What the token could have changed apart from those.
-     * @param signedOutUser The OIDC user whose sessions and other tokens end with the token, or null.
+     * @param signedOutUser The OIDC user whose sessions and other tokens end with the token, if any.
      */
     public record RevokedToken(
             String id,
             List<RemainingCredential> revoked,
             List<RemainingCredential> remaining,
             List<String> warnings,
-            @Nullable String signedOutUser) {}
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String signedOutUser) {}
 
     /**
      * @param teams The names of existing teams.

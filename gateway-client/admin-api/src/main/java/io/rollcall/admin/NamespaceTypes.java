@@ -55,13 +55,15 @@ public final class NamespaceTypes {
      * @param settings The settings in effect.
      * @param document The explicitly set keys that the caller may set. Null unless the namespace is managed.
      * @param enrollment Null unless the namespace is managed.
-     * @param deletionWarning Names the members with disks that a deletion would lock out. Null if there are none.
+     * @param deletionWarning Names the members with disks that a deletion would lock out. Absent if there are none.
      */
     public record Configuration(
             @Schema(ref = "NamespaceDocument") JsonNode settings,
             @Schema(ref = "NamespaceDocument") @Nullable JsonNode document,
             @Nullable NamespaceEnrollment enrollment,
-            @Nullable String deletionWarning) {}
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String deletionWarning) {}
 
     public record Namespace(
             @JsonUnwrapped NamespaceSummary summary,
@@ -77,8 +79,8 @@ public final class NamespaceTypes {
      * The result of a dry run has only the required fields.
      *
      * @param changes The keys that differ, such as crl or quota-nodes.
-     * @param resets Those of the changes that come from reset_omitted.
-     * @param warnings What the caller should know about the changes.
+     * @param resets Those of the changes that come from reset_omitted. Absent if there are none.
+     * @param warnings What the caller should know about the changes. Absent if there is nothing.
      */
     public record NamespaceChangeResult(
             String name,
@@ -87,12 +89,11 @@ public final class NamespaceTypes {
             String result,
 
             List<String> changes,
-            List<String> resets,
-            List<String> warnings,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> resets,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings,
             @JsonUnwrapped @Nullable Origin origin,
             @JsonUnwrapped @Nullable Configuration configuration) {
         public NamespaceChangeResult {
-            // A gateway that is still being upgraded omits these lists.
             resets = Objects.requireNonNullElse(resets, List.of());
             warnings = Objects.requireNonNullElse(warnings, List.of());
         }

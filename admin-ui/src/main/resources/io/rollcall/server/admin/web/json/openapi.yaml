@@ -1977,7 +1977,6 @@ components:
       - settings
       - document
       - enrollment
-      - deletion_warning
       - xds
       properties:
         name:
@@ -2081,10 +2080,8 @@ components:
           - type: "null"
           description: Null unless the namespace is managed.
         deletion_warning:
-          type:
-          - string
-          - "null"
-          description: Names the members with disks that a deletion would lock out. Null if there are none.
+          type: string
+          description: Names the members with disks that a deletion would lock out. Absent if there are none.
         xds:
           $ref: "#/components/schemas/Xds"
     NamespaceChange:
@@ -2113,8 +2110,6 @@ components:
       - name
       - result
       - changes
-      - resets
-      - warnings
       properties:
         name:
           type: string
@@ -2133,12 +2128,12 @@ components:
           type: array
           items:
             type: string
-          description: Those of the changes that come from reset_omitted.
+          description: Those of the changes that come from reset_omitted. Absent if there are none.
         warnings:
           type: array
           items:
             type: string
-          description: What the caller should know about the changes.
+          description: What the caller should know about the changes. Absent if there is nothing.
         team:
           type:
           - string
@@ -2164,10 +2159,8 @@ components:
           - type: "null"
           description: Null unless the namespace is managed.
         deletion_warning:
-          type:
-          - string
-          - "null"
-          description: Names the members with disks that a deletion would lock out. Null if there are none.
+          type: string
+          description: Names the members with disks that a deletion would lock out. Absent if there are none.
     NamespaceComparison:
       type: object
       additionalProperties: false
@@ -2189,7 +2182,6 @@ components:
       - settings
       - document
       - enrollment
-      - deletion_warning
       properties:
         name:
           type: string
@@ -2218,10 +2210,8 @@ components:
           - type: "null"
           description: Null unless the namespace is managed.
         deletion_warning:
-          type:
-          - string
-          - "null"
-          description: Names the members with disks that a deletion would lock out. Null if there are none.
+          type: string
+          description: Names the members with disks that a deletion would lock out. Absent if there are none.
     NamespaceDeletion:
       type: object
       additionalProperties: false
@@ -3174,7 +3164,6 @@ components:
       - revoked
       - remaining
       - warnings
-      - signed_out_user
       properties:
         id:
           type: string
@@ -3194,10 +3183,8 @@ components:
             type: string
           description: What the token could have changed apart from those.
         signed_out_user:
-          type:
-          - string
-          - "null"
-          description: "The OIDC user whose sessions and other tokens end with the token, or null."
+          type: string
+          description: "The OIDC user whose sessions and other tokens end with the token, if any."
     RoleHolder:
       type: object
       required:
