@@ -116,7 +116,8 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
                     new NamespaceName(stream.getNamespace()),
                     NodeId.of(stream.getNodeId()),
                     stream.getIncarnation(),
-                    stream.getReceivedAt());
+                    stream.getReceivedAt(),
+                    stream.getFollowsPause());
         }
 
         @Override

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Renews the leases of nodes whose namespace is owned by another gateway, by forwarding their heartbeats to that
@@ -51,10 +52,14 @@ record PeerLeases(
                         awaitLocalRevision(namespace, outcome)
                                 .thenApply(caughtUp -> Optional.of(new RemoteSession(
                                         new LeaseTiming(outcome.getHeartbeatIntervalMs(), outcome.getNodeTimeoutMs()),
-                                        () -> {
+                                        followsPause -> {
                                             if (isServing.getAsBoolean()) {
                                                 heartbeats.reportBrokenStream(
-                                                        namespace, node, incarnationNumber, outcome.getReceivedAt());
+                                                        namespace,
+                                                        node,
+                                                        incarnationNumber,
+                                                        outcome.getReceivedAt(),
+                                                        followsPause);
                                             }
                                         })));
                     case OUTCOME_NOT_FOUND ->
@@ -72,10 +77,11 @@ record PeerLeases(
         return caughtUp.isDone() ? caughtUp : caughtUp.thenRunAsync(() -> {}, deferredExecutor);
     }
 
-    private record RemoteSession(LeaseTiming announcedTiming, Runnable onBrokenStream) implements RenewableSession {
+    private record RemoteSession(LeaseTiming announcedTiming, Consumer<Boolean> onBrokenStream)
+            implements RenewableSession {
         @Override
-        public void recordBrokenStream(long lastHeartbeat, long now) {
-            onBrokenStream.run();
+        public void recordBrokenStream(long lastHeartbeat, long now, boolean followsPause) {
+            onBrokenStream.accept(followsPause);
         }
     }
 }

@@ -114,12 +114,14 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
      * Queues a report that the heartbeat stream between a node and this gateway has broken. The report is sent to the
      * peer with the next batch.
      */
-    public void reportBrokenStream(NamespaceName namespace, NodeId node, long incarnationNumber, long receivedAt) {
+    public void reportBrokenStream(
+            NamespaceName namespace, NodeId node, long incarnationNumber, long receivedAt, boolean followsPause) {
         brokenStreams.add(BrokenStream.newBuilder()
                 .setNamespace(namespace.value())
                 .setNodeId(node.value())
                 .setIncarnation(incarnationNumber)
                 .setReceivedAt(receivedAt)
+                .setFollowsPause(followsPause)
                 .build());
     }
 

@@ -140,8 +140,9 @@ final class Lease implements RenewableSession {
      *
      * @param lastHeartbeat the time of the last heartbeat on the stream
      * @param at the time at which the stream closed, on the monotonic clock
+     * @param followsPause see {@link RenewableSession#recordBrokenStream}
      */
-    record BrokenStream(long lastHeartbeat, long at) {}
+    record BrokenStream(long lastHeartbeat, long at, boolean followsPause) {}
 
     Session session() {
         return session;
@@ -396,10 +397,10 @@ final class Lease implements RenewableSession {
      * @param lastHeartbeat the time of the last heartbeat on the stream
      */
     @Override
-    public void recordBrokenStream(long lastHeartbeat, long now) {
+    public void recordBrokenStream(long lastHeartbeat, long now, boolean followsPause) {
         long last = lastHeartbeat & ~STATE_MASK;
         if (lastRenewal() == last) {
-            brokenStream = new BrokenStream(last, now);
+            brokenStream = new BrokenStream(last, now, followsPause);
             disconnected.add(this);
         }
     }

@@ -162,25 +162,24 @@ public record LeaseRenewer(
      * hold the session's lease.
      *
      * @param lastHeartbeat the {@link Renewal#at} time of the last heartbeat that was forwarded from that stream
+     * @param followsPause whether the other gateway has just had a long pause
      */
-    public void recordBrokenStream(NamespaceName namespace, NodeId node, long incarnationNumber, long lastHeartbeat) {
+    public void recordBrokenStream(
+            NamespaceName namespace, NodeId node, long incarnationNumber, long lastHeartbeat, boolean followsPause) {
         NamespaceLeases owned = leases.find(namespace);
         Lease lease = owned == null ? null : owned.find(node, incarnationNumber);
         if (lease != null) {
-            recordBrokenStream(lease, lastHeartbeat);
+            lease.recordBrokenStream(
+                    lastHeartbeat, now(), followsPause || leases.excusesBrokenStream(lease.announcedTiming()));
         }
     }
 
     /**
-     * Records that a session's heartbeat stream has closed, whichever gateway holds its lease. Does nothing shortly
-     * after {@linkplain LongPauses a long pause} of this gateway, because healthy nodes then close their streams too
-     * (T4).
+     * Records that a session's heartbeat stream to this gateway has closed, whichever gateway holds its lease.
      *
      * @param lastHeartbeat the time of the last heartbeat on that stream
      */
     public void recordBrokenStream(RenewableSession session, long lastHeartbeat) {
-        if (!leases.excusesBrokenStream(session.announcedTiming())) {
-            session.recordBrokenStream(lastHeartbeat, now());
-        }
+        session.recordBrokenStream(lastHeartbeat, now(), leases.excusesBrokenStream(session.announcedTiming()));
     }
 }

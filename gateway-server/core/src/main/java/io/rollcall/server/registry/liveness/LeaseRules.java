@@ -171,6 +171,7 @@ final class LeaseRules {
     private Optional<LeaseVerdict> evaluateBrokenStream(Lease lease) {
         BrokenStream broken = lease.brokenStream();
         return broken != null
+                        && !broken.followsPause()
                         && pauses.since(broken.at()) > streamGrace
                         && !pauses.hadLongPauseAfter(broken.at(), lease.timing())
                         && lease.suspectIf(renewedAt -> renewedAt == broken.lastHeartbeat())

@@ -20,6 +20,9 @@ public interface RenewableSession {
      * Records that the heartbeat stream closed while the session was still registered.
      *
      * @param lastHeartbeat the {@link Ticker} time of the last heartbeat on the stream
+     * @param followsPause whether the stream closed shortly after {@linkplain LongPauses a long pause} of a gateway.
+     *     Healthy nodes then close their streams too, so {@code stream-grace} does not apply (T4). The break still counts
+     *     when another node joins, because that node must not join members that were killed
      */
-    void recordBrokenStream(long lastHeartbeat, long now);
+    void recordBrokenStream(long lastHeartbeat, long now, boolean followsPause);
 }

@@ -101,9 +101,9 @@ class LeaseRenewerTest {
         ticker.advance(SECOND);
         Renewal renewal = renewer.renewAsOwner(ALPHA, NODE_1, 11).join().orElseThrow();
         ticker.advance(SECOND);
-        renewer.recordBrokenStream(ALPHA, NODE_1, 12, renewal.at());
+        renewer.recordBrokenStream(ALPHA, NODE_1, 12, renewal.at(), false);
         assertThat(lease.hasBrokenStream()).isFalse();
-        renewer.recordBrokenStream(ALPHA, NODE_1, 11, renewal.at());
+        renewer.recordBrokenStream(ALPHA, NODE_1, 11, renewal.at(), false);
         assertThat(lease.hasBrokenStream()).isTrue();
     }
 }

@@ -105,7 +105,7 @@ class LeaseRulesTest {
             aged.end(ticker.read());
         }
         if (isBroken) {
-            aged.recordBrokenStream(aged.lastRenewal(), ticker.read());
+            aged.recordBrokenStream(aged.lastRenewal(), ticker.read(), false);
         }
         ticker.advance(Duration.ofSeconds(ageSeconds));
         return aged;
@@ -130,7 +130,7 @@ class LeaseRulesTest {
     @Test
     void t1_aHeartbeatRacingWithTheBrokenStreamCheck_preventsOrClearsTheSuspicion() {
         assertNoHeartbeatIsLost(() -> {
-            lease.recordBrokenStream(lease.lastRenewal(), ticker.read());
+            lease.recordBrokenStream(lease.lastRenewal(), ticker.read(), false);
             ticker.advance(Duration.ofSeconds(3));
         });
     }

@@ -10,6 +10,7 @@ import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NodeStatus;
@@ -271,9 +272,26 @@ class LeaseSweeperTest {
         pauseGatewayFor(Duration.ofMinutes(2));
         breakStream();
 
-        assertThat(leases.disconnected(ALPHA)).isEmpty();
-        assertThat(leases.unreachable(ALPHA)).isEmpty();
         sweep();
+        assertFullTimeoutRemains();
+    }
+
+    /** Otherwise a relaunched task would join the killed members, and nobody would bootstrap the next cluster. */
+    @Test
+    void t1_aStreamThatBreaksAfterALongPause_countsWhenAnotherNodeJoins() {
+        pauseGatewayFor(Duration.ofMinutes(2));
+        sweep();
+        breakStream();
+
+        assertThat(leases.disconnected(ALPHA)).extracting(Session::node).containsExactly(NODE_1);
+    }
+
+    @Test
+    void t4_aStreamThatBreaksAfterALongPauseOfAStandby_isNoSignOfACrash() {
+        long now = ticker.read();
+        leases.find(ALPHA).find(NODE_1, 11).renew(now);
+        TestLease.renewer(leases).recordBrokenStream(ALPHA, NODE_1, 11, now, true);
+
         assertFullTimeoutRemains();
     }
 
@@ -475,7 +493,7 @@ class LeaseSweeperTest {
         sweepDuringBacklog(Duration.ofSeconds(10));
         assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
-        lease.recordBrokenStream(lease.lastRenewal(), ticker.read());
+        lease.recordBrokenStream(lease.lastRenewal(), ticker.read(), false);
 
         sweepDuringBacklog(Duration.ofSeconds(5));
         assertThat(status()).isEqualTo("suspected");
@@ -798,7 +816,7 @@ class LeaseSweeperTest {
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
         long now = ticker.read();
         assertThat(lease.renew(now)).isEqualTo(Lease.RenewResult.RENEWED);
-        TestLease.renewer(leases).recordBrokenStream(ALPHA, NODE_1, 11, now);
+        TestLease.renewer(leases).recordBrokenStream(ALPHA, NODE_1, 11, now, false);
     }
 
     /**

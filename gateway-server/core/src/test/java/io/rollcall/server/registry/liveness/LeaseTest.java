@@ -100,8 +100,8 @@ class LeaseTest {
     @Test
     void aBrokenStream_isClearedByARenewal() {
         lease.renew(5 * SECOND);
-        lease.recordBrokenStream(5 * SECOND, 7 * SECOND);
-        assertThat(lease.brokenStream()).isEqualTo(new Lease.BrokenStream(5 * SECOND, 7 * SECOND));
+        lease.recordBrokenStream(5 * SECOND, 7 * SECOND, false);
+        assertThat(lease.brokenStream()).isEqualTo(new Lease.BrokenStream(5 * SECOND, 7 * SECOND, false));
         lease.renew(8 * SECOND);
         assertThat(lease.brokenStream()).isNull();
     }
@@ -113,7 +113,7 @@ class LeaseTest {
     void aStreamThatBreaks_afterARenewalOnAnotherStream_isIgnored() {
         lease.renew(5 * SECOND);
         lease.renew(6 * SECOND);
-        lease.recordBrokenStream(5 * SECOND, 7 * SECOND);
+        lease.recordBrokenStream(5 * SECOND, 7 * SECOND, false);
         assertThat(lease.brokenStream()).isNull();
     }
 
@@ -121,9 +121,9 @@ class LeaseTest {
     void theBrokenStreamWithTheLatestHeartbeat_isKept_regardlessOfOrder() {
         lease.renew(5 * SECOND);
         lease.renew(6 * SECOND);
-        lease.recordBrokenStream(6 * SECOND, 7 * SECOND);
-        lease.recordBrokenStream(5 * SECOND, 8 * SECOND);
-        assertThat(lease.brokenStream()).isEqualTo(new Lease.BrokenStream(6 * SECOND, 7 * SECOND));
+        lease.recordBrokenStream(6 * SECOND, 7 * SECOND, false);
+        lease.recordBrokenStream(5 * SECOND, 8 * SECOND, false);
+        assertThat(lease.brokenStream()).isEqualTo(new Lease.BrokenStream(6 * SECOND, 7 * SECOND, false));
     }
 
     @Test
