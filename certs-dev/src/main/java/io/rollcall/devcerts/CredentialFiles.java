@@ -85,7 +85,7 @@ record CredentialFiles(OutputDirectory output, String certificate, String key) {
         try {
             certificate.verify(authority.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false; // Another CA signed the certificate.
         }
     }

@@ -48,7 +48,7 @@ record CrlFile(OutputDirectory output, String file, CertificateAuthority issuer)
             crl.verify(issuer.authority().getPublicKey());
             return CredentialFiles.isValidBeyondRenewalMargin(
                     crl.getNextUpdate().toInstant(), issuer.clock());
-        } catch (CRLException | SignatureException e) {
+        } catch (CRLException | SignatureException _) {
             return false; // The file is damaged, or another CA has signed it.
         }
     }

@@ -85,9 +85,9 @@ public final class Main implements Callable<Integer> {
                 .setExpandAtFiles(false)
                 .registerConverter(NodeRange.class, Main::range)
                 .registerConverter(Path.class, Main::path)
-                .setParameterExceptionHandler((problem, args) ->
+                .setParameterExceptionHandler((problem, _) ->
                         fail(problem.getCommandLine(), problem.getMessage() + " (see --help)", BAD_ARGUMENTS))
-                .setExecutionExceptionHandler((problem, line, parsed) -> {
+                .setExecutionExceptionHandler((problem, line, _) -> {
                     if (problem instanceof IllegalArgumentException) {
                         return fail(line, String.valueOf(problem.getMessage()), BAD_ARGUMENTS);
                     }
@@ -141,7 +141,7 @@ public final class Main implements Callable<Integer> {
     private static Path path(String text) {
         try {
             return Path.of(text);
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             throw new TypeConversionException("'" + text + "' is not a valid file name in the locale's encoding, "
                     + System.getProperty("sun.jnu.encoding") + "; set LC_ALL=C.UTF-8");
         }

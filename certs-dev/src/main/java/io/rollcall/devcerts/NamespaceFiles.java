@@ -148,7 +148,7 @@ record NamespaceFiles(
                     && expiresAt != null
                     && keepsExpiry.test(expiresAt.toInstant())
                     && TokenSigner.confirmation(certificate).equals(claims.getClaim("cnf"));
-        } catch (ParseException | JOSEException e) {
+        } catch (ParseException | JOSEException _) {
             return false; // The file does not contain a token from this issuer.
         }
     }

@@ -49,7 +49,7 @@ class OutputDirectory {
         Path file = path(name);
         try {
             return load(file);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return null;
         } catch (IOException e) {
             throw new DevCertsException("Cannot read " + file + " (" + e + ")", e);

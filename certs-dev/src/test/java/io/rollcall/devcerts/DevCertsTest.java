@@ -455,7 +455,7 @@ class DevCertsTest {
         try (Stream<Path> all = Files.walk(dir)) {
             return all.filter(Files::isRegularFile)
                     .collect(Collectors.toMap(
-                            file -> dir.relativize(file).toString(), DevCertsTest::text, (a, b) -> a, TreeMap::new));
+                            file -> dir.relativize(file).toString(), DevCertsTest::text, (a, _) -> a, TreeMap::new));
         }
     }
 

@@ -80,7 +80,7 @@ public record JoinToken(List<HostPort> addresses, String namespace, String pin, 
             return Arrays.stream(list.split(",", -1))
                     .map(address -> HostPort.parse(address, DEFAULT_PORT))
                     .toList();
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw damaged(); // The cause would quote bytes that may not be printable.
         }
     }

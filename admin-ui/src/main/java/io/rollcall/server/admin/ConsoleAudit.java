@@ -179,7 +179,7 @@ public record ConsoleAudit(Audit audit, Clock clock) {
         private void recordOutcome(AuditEvent outcome) {
             try {
                 audit.trail().record(outcome.with("action_id", id));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 audit.trail().enqueue(outcome); // The trail has raised an alarm, and writes the queue when it can.
             }
         }

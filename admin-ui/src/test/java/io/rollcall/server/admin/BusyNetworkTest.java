@@ -62,12 +62,12 @@ class BusyNetworkTest {
                     .configure(config, 0, this::count, ClientLimits.defaults(), new TestTicker());
             config.jetty.threadPool = new QueuedThreadPool(SERVER_THREADS);
             config.routes.get("/", ctx -> ctx.result("ok"));
-            config.routes.get("/blocking", ctx -> block());
+            config.routes.get("/blocking", _ -> block());
         });
     }
 
     private Requester count(Request request) {
-        Request.addCompletionListener(request, failure -> completed.incrementAndGet());
+        Request.addCompletionListener(request, _ -> completed.incrementAndGet());
         received.incrementAndGet();
         return Requester.ANONYMOUS;
     }
@@ -129,7 +129,7 @@ class BusyNetworkTest {
     @Test
     void i4_handshakesOfOneNetwork_doNotDelayAnother() throws IOException {
         tls.setSniRequired(true); // Makes Jetty call the selector for every ClientHello.
-        tls.setSNISelector((keyType, issuers, session, name, candidates) -> {
+        tls.setSNISelector((_, _, session, _, _) -> {
             if (BUSY.equals(session.getPeerHost())) {
                 block();
             }

@@ -65,7 +65,7 @@ class ConnectionFloodTest {
         };
         return Javalin.create(config -> {
                     new HttpsServer("localhost", 0, List.of(), tls, HttpVersion.HTTP_2)
-                            .configure(config, 0, request -> Requester.PROBE, LIMITS, ticker);
+                            .configure(config, 0, _ -> Requester.PROBE, LIMITS, ticker);
                     config.routes.get("/", ctx -> ctx.result("ok"));
                 })
                 .start();

@@ -261,7 +261,7 @@ public final class FakeOidcProvider implements AutoCloseable {
     }
 
     private static String parameter(Map<String, List<String>> parameters, String name) {
-        return parameters.getOrDefault(name, List.of("")).get(0);
+        return parameters.getOrDefault(name, List.of("")).getFirst();
     }
 
     private static void sendJson(HttpExchange exchange, int status, String body) throws IOException {

@@ -60,7 +60,7 @@ public final class FakeRecordStore implements RecordStore {
 
     @Override
     public synchronized Map<String, String> all(Kind kind, Listener listener) {
-        listeners.computeIfAbsent(kind, unused -> new ArrayList<>()).add(listener);
+        listeners.computeIfAbsent(kind, _ -> new ArrayList<>()).add(listener);
         return Map.copyOf(records.getOrDefault(kind, Map.of()));
     }
 
@@ -107,7 +107,7 @@ public final class FakeRecordStore implements RecordStore {
     /** Writes a record unconditionally, or removes the record if {@code json} is null. */
     synchronized void put(Kind kind, String key, @Nullable String json) {
         unreported.add(new Change(kind, key, get(kind, key), json));
-        records.computeIfAbsent(kind, unused -> new TreeMap<>()).compute(key, (unused, old) -> json);
+        records.computeIfAbsent(kind, _ -> new TreeMap<>()).compute(key, (_, _) -> json);
     }
 
     private void throwIfFailing() throws IOException {

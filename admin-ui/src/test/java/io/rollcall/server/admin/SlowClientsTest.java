@@ -81,7 +81,7 @@ class SlowClientsTest {
                                     config,
                                     MAX_BODY,
                                     request -> {
-                                        Request.addCompletionListener(request, failure -> completed.incrementAndGet());
+                                        Request.addCompletionListener(request, _ -> completed.incrementAndGet());
                                         return caller;
                                     },
                                     ClientLimits.defaults(),

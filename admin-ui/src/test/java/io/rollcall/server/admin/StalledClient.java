@@ -48,7 +48,7 @@ public final class StalledClient implements AutoCloseable {
             if (sent % REQUESTS_PER_CONNECTION == 0) {
                 connections.add(new Connection());
             }
-            connections.get(connections.size() - 1).get(path, cookie);
+            connections.getLast().get(path, cookie);
         }
     }
 

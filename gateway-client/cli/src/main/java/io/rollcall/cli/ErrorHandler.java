@@ -51,7 +51,7 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         CommandLine line = problem.getCommandLine();
         String unknown = problem instanceof UnmatchedArgumentException e
                         && !e.getUnmatched().isEmpty()
-                ? e.getUnmatched().get(0)
+                ? e.getUnmatched().getFirst()
                 : "";
         boolean isGroup = !line.getSubcommands().isEmpty();
         boolean isAlone = ("rollcall " + String.join(" ", arguments))

@@ -179,7 +179,7 @@ public final class Main {
         try {
             int mode = (Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode");
             return (mode & FILE_TYPE_MASK) == FILE_TYPE_PIPE;
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return false;
         }
     }

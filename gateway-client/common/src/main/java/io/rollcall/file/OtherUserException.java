@@ -38,7 +38,7 @@ public final class OtherUserException extends IllegalStateException {
         try {
             Map<String, Object> values = Files.readAttributes(path, "unix:uid,owner", NOFOLLOW_LINKS);
             return Optional.ofNullable((UserPrincipal) values.get("owner"))
-                    .filter(owner -> Integer.valueOf(userId).equals(values.get("uid")))
+                    .filter(_ -> Integer.valueOf(userId).equals(values.get("uid")))
                     .map(UserPrincipal::getName)
                     .filter(name -> !name.equals(Integer.toString(userId)));
         } catch (IOException deletedMeanwhile) {

@@ -65,7 +65,7 @@ public record CertificateChain(List<X509Certificate> path, List<X509Certificate>
         try {
             certificate.verify(issuer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false; // A different CA with the same name issued the certificate.
         }
     }
@@ -92,7 +92,7 @@ public record CertificateChain(List<X509Certificate> path, List<X509Certificate>
             signature.initVerify(publicKey);
             signature.update(probe);
             return signature.verify(signed);
-        } catch (SignatureException e) {
+        } catch (SignatureException _) {
             return false; // The keys have different curves or sizes.
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("the private key cannot sign with " + algorithm, e);

@@ -49,7 +49,7 @@ public final class KeyPairPem {
     public static KeyPair parse(byte[] content) throws PemException {
         List<PemBlock> blocks = PemBlock.all(content);
         PrivateKey key = PrivateKeyBlock.read(blocks);
-        byte[] pkcs8 = blocks.get(0).der();
+        byte[] pkcs8 = blocks.getFirst().der();
         boolean isP256 = Der.findElement(pkcs8, Der.SEQUENCE)
                 .filter(algorithm -> Arrays.equals(Der.of(Der.SEQUENCE, algorithm), ALGORITHM))
                 .isPresent();

@@ -126,7 +126,7 @@ record PemBlock(String label, int line, String body) {
     byte[] der() throws PemException {
         try {
             return Base64.getDecoder().decode(WHITE_SPACE.matcher(body).replaceAll(""));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw damaged("is not valid base64");
         }
     }

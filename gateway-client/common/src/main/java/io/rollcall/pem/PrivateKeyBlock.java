@@ -72,7 +72,7 @@ final class PrivateKeyBlock {
             for (String algorithm : ALGORITHMS) {
                 try {
                     return KeyFactory.getInstance(algorithm).generatePrivate(spec);
-                } catch (GeneralSecurityException e) {
+                } catch (GeneralSecurityException _) {
                     // The key is malformed or belongs to another algorithm, so try the next algorithm.
                 }
             }

@@ -21,7 +21,7 @@ public final class Signals {
     public static boolean handle(String name, Runnable action) throws ReflectiveOperationException {
         Class<?> signal = Class.forName("sun.misc.Signal");
         Class<?> handler = Class.forName("sun.misc.SignalHandler");
-        InvocationHandler handling = (proxy, method, arguments) -> {
+        InvocationHandler handling = (_, _, _) -> {
             action.run();
             return null;
         };

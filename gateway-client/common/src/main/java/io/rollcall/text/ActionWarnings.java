@@ -66,7 +66,7 @@ public final class ActionWarnings {
         return Stream.of(
                         naming(
                                 nodes,
-                                node -> true,
+                                _ -> true,
                                 "This stops %s. A stopped member can still count toward the quorum, so check that the others keep a majority."
                                         + " A member that cannot reach the gateway keeps running."),
                         naming(

@@ -17,7 +17,7 @@ public final class RootCause {
     public static String describe(Throwable thrown) {
         Throwable root = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_DEPTH + 1)
-                .reduce(thrown, (outer, inner) -> inner);
+                .reduce(thrown, (_, inner) -> inner);
         StackTraceElement[] trace = root.getStackTrace();
         return thrown
                 + (Objects.equals(root, thrown) ? "" : ", caused by " + root)

@@ -40,7 +40,8 @@ class KeyPairPemTest {
             assertThat(((ECPrivateKey) parsed.getPrivate()).getS()).isEqualTo(scalar);
             assertThat(parsed.getPublic()).isEqualTo(generated.getPublic());
             var sec1 = org.bouncycastle.asn1.sec.ECPrivateKey.getInstance(
-                    PrivateKeyInfo.getInstance(PemBlock.all(pem).get(0).der()).parsePrivateKey());
+                    PrivateKeyInfo.getInstance(PemBlock.all(pem).getFirst().der())
+                            .parsePrivateKey());
             assertThat(sec1.getPublicKey().getBytes())
                     .isEqualTo(SubjectPublicKeyInfo.getInstance(
                                     generated.getPublic().getEncoded())

@@ -269,7 +269,7 @@ public final class ClusterMember implements AutoCloseable {
 
     private Optional<ClusterStart> findStart() {
         return loop.latest()
-                .filter(registration -> loop.state() != SessionState.REJOINING)
+                .filter(_ -> loop.state() != SessionState.REJOINING)
                 .flatMap(registration -> StartFinder.find(registration, view(), hasBeenReady))
                 // If the gateway has refused this node's ready report because the epoch has ended, do not return that
                 // epoch again. The session and the watch may not have noticed the new epoch yet.
@@ -277,7 +277,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     private String describeWait() {
-        return view().filter(view -> loop.outage().isEmpty())
+        return view().filter(_ -> loop.outage().isEmpty())
                 .map(view -> StartFinder.describeWait(view, nodeId, requester.describeWait()))
                 .orElseGet(this::describeGateway);
     }
@@ -336,7 +336,7 @@ public final class ClusterMember implements AutoCloseable {
             requireNotEnded();
             return;
         }
-        result.whenComplete((acknowledged, failure) -> waiter.wakeUp());
+        result.whenComplete((_, _) -> waiter.wakeUp());
         await(timeout, () -> Optional.of(result).filter(Future::isDone), this::describeGateway);
         try {
             result.join();

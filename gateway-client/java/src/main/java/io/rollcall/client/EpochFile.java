@@ -104,7 +104,7 @@ public final class EpochFile {
             return Optional.of(new Content(
                     Long.parseLong(matcher.group(1)),
                     State.valueOf(matcher.group(2).toUpperCase(Locale.ROOT))));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + file + ": " + FileErrors.reason(e), e);

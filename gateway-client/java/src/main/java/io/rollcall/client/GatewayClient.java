@@ -77,7 +77,7 @@ public final class GatewayClient implements AutoCloseable {
     private final CopyOnWriteArrayList<WatchLoop> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
-        this(identity, pool, limits, CredentialSource.NONE, owner -> {
+        this(identity, pool, limits, CredentialSource.NONE, _ -> {
             throw new IllegalStateException("peer TLS needs credentials, but this client connects in plain text");
         });
     }
@@ -221,7 +221,7 @@ public final class GatewayClient implements AutoCloseable {
 
     /** Like {@link #watch(WatchListener)}, but without a listener. */
     public ClusterWatch watch() {
-        return watch(view -> {});
+        return watch(_ -> {});
     }
 
     /**

@@ -333,7 +333,7 @@ public final class GatewayClientBuilder {
                 && variable(CREDENTIALS_VARIABLE)
                         .or(() -> variable(TOKEN_VARIABLE))
                         .isPresent()) {
-            settings(name -> ""); // Absent settings come from the environment.
+            settings(_ -> ""); // Absent settings come from the environment.
         }
         GatewayClient client = create();
         if (requiredNodeId.isPresent() && !requiredNodeId.equals(client.nodeId())) {
@@ -405,7 +405,7 @@ public final class GatewayClientBuilder {
         TlsDialer dialer = dialerFactory().apply(store.material(), token.bearer());
         ChannelPool pool = pool(addresses, dialer.identity(), () -> List.of(token.stamp()), () -> dialer);
         var source = new CredentialSource(() -> true, token::close);
-        return new GatewayClient(dialer.identity(), pool, limits, source, owner -> PeerTls.of(store, dialer));
+        return new GatewayClient(dialer.identity(), pool, limits, source, _ -> PeerTls.of(store, dialer));
     }
 
     private GatewayClient withFiles(NodeCredentials files, @Nullable SuppliedToken token, List<Target> addresses) {
@@ -423,7 +423,7 @@ public final class GatewayClientBuilder {
                 pool(addresses, identity, stamps, dialers::get),
                 limits,
                 sourceOf(files, token == null ? () -> {} : token::close),
-                owner -> PeerTls.read(files.certificate(), dialers));
+                _ -> PeerTls.read(files.certificate(), dialers));
     }
 
     private NodeCredentials obtainCredentials(JoinRequest request) {
@@ -469,7 +469,7 @@ public final class GatewayClientBuilder {
         ChannelPool pool = pool(addresses, identity, () -> stampsOf(files), dialers::get);
         // Reconnect after each renewal. A client notices new files only when it makes a call, and a client with just an
         // idle watch makes none.
-        renewer.start(state -> pool.reconnectIfCredentialsChanged(), false);
+        renewer.start(_ -> pool.reconnectIfCredentialsChanged(), false);
         RevocationFile revocations = new RevocationFile(directory.path());
         AtomicBoolean needsFetch = new AtomicBoolean(true);
         Function<GatewayClient, PeerTls> peerTls = owner -> {

@@ -171,7 +171,7 @@ class ClusterMemberTest {
     void b3_aStartThatThrows_releasesTheGrant() throws Exception {
         ClusterMember first = inMemory(1);
 
-        assertThatThrownBy(() -> first.start(start -> {
+        assertThatThrownBy(() -> first.start(_ -> {
                     throw new IOException("port in use");
                 }))
                 .hasMessage("port in use");
@@ -185,8 +185,7 @@ class ClusterMemberTest {
     void b3_aStartWhoseEpochEnds_failsAndClosesTheMember() {
         ClusterMember member = inMemory(1);
 
-        assertThatThrownBy(() -> member.start(start -> gateway.incrementEpoch()))
-                .isInstanceOf(EpochEndedException.class);
+        assertThatThrownBy(() -> member.start(_ -> gateway.incrementEpoch())).isInstanceOf(EpochEndedException.class);
 
         assertThat(member.state()).isEqualTo(SessionState.CLOSED);
     }
@@ -194,7 +193,7 @@ class ClusterMemberTest {
     @Test
     void b5_aStartedMember_isReady_untilItsEpochEnds() throws Exception {
         ClusterMember member = onDisk(1);
-        member.start(start -> assertThat(epochFile()).hasContent("epoch=1 state=bootstrapping"));
+        member.start(_ -> assertThat(epochFile()).hasContent("epoch=1 state=bootstrapping"));
         assertThat(epochFile()).hasContent("epoch=1 state=ready");
 
         gateway.reset();
@@ -226,7 +225,7 @@ class ClusterMemberTest {
         assertThat(join.members())
                 .singleElement()
                 .satisfies(node -> assertThat(node.incarnation())
-                        .isEqualTo(gateway.incarnations(1).get(0)));
+                        .isEqualTo(gateway.incarnations(1).getFirst()));
     }
 
     @ParameterizedTest
@@ -409,14 +408,14 @@ class ClusterMemberTest {
         member.setReady(true, "no peers");
         awaitListed(false, Map.of("zone", "a"));
 
-        Map<String, String> full = IntStream.range(0, 64).boxed().collect(Collectors.toMap(i -> "k" + i, i -> ""));
+        Map<String, String> full = IntStream.range(0, 64).boxed().collect(Collectors.toMap(i -> "k" + i, _ -> ""));
         member.update(node.metadata(full));
         member.setReady(false, "no room");
         awaitListed(true, full);
     }
 
     private void awaitListed(boolean isUnready, Map<String, String> metadata) {
-        until(() -> clients.get(0).nodes().nodes().stream()
+        until(() -> clients.getFirst().nodes().nodes().stream()
                 .anyMatch(node -> node.unready() == isUnready && node.metadata().equals(metadata)));
     }
 

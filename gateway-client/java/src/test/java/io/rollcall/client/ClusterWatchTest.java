@@ -91,7 +91,7 @@ class ClusterWatchTest {
         assertThat(watch.view().orElseThrow().leaderId()).isEmpty();
         assertThat(first.nodes()).as("an earlier view is immutable").containsOnlyKeys(8);
         await().untilAsserted(() -> assertThat(listener.revisions()).containsExactly(2L, 3L, 4L));
-        assertThat(listener.callbacks.get(0)).isEqualTo("snapshot at 1");
+        assertThat(listener.callbacks.getFirst()).isEqualTo("snapshot at 1");
     }
 
     @Test
@@ -111,7 +111,7 @@ class ClusterWatchTest {
     @Test
     void aMember_sharesItsStreamWithItsListeners() throws Exception {
         ClusterMember member = client.join(NODE);
-        member.start(start -> {});
+        member.start(_ -> {});
         ClusterView ready = member.awaitView(view -> view.readyMembers().size() == 1, Eventually.TIMEOUT);
         List<ClusterView> detached = new CopyOnWriteArrayList<>();
 
@@ -140,11 +140,11 @@ class ClusterWatchTest {
     })
     void awaitView_thatCanNoLongerSucceed_fails(String source, String event, String message) throws Exception {
         ClusterMember member = client.join(NODE);
-        member.start(start -> {});
-        ClusterWatch watch = source.equals("watch") ? client.watch() : member.watch(view -> {});
+        member.start(_ -> {});
+        ClusterWatch watch = source.equals("watch") ? client.watch() : member.watch(_ -> {});
         Duration day = Duration.ofDays(1);
-        FutureTask<ClusterView> wait = new FutureTask<>(() ->
-                source.equals("member") ? member.awaitView(view -> false, day) : watch.awaitView(view -> false, day));
+        FutureTask<ClusterView> wait = new FutureTask<>(
+                () -> source.equals("member") ? member.awaitView(_ -> false, day) : watch.awaitView(_ -> false, day));
         Thread waiter = new Thread(wait);
         waiter.start();
         await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
@@ -167,13 +167,13 @@ class ClusterWatchTest {
         gateway.fail();
         ClusterWatch watch = client.watch();
         await().until(() -> watch.outage().isPresent());
-        assertThatThrownBy(() -> watch.awaitView(view -> true, Duration.ZERO))
+        assertThatThrownBy(() -> watch.awaitView(_ -> true, Duration.ZERO))
                 .isInstanceOf(TimeoutException.class)
                 .hasMessageContaining("UNAVAILABLE");
 
         gateway.refuse(io.grpc.Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
 
-        assertThatThrownBy(() -> watch.awaitView(view -> true, Eventually.TIMEOUT))
+        assertThatThrownBy(() -> watch.awaitView(_ -> true, Eventually.TIMEOUT))
                 .isInstanceOf(GatewayException.class)
                 .hasMessageContaining("TOKEN_EXPIRED");
     }
@@ -341,7 +341,7 @@ class ClusterWatchTest {
 
     @Test
     void listener_thatThrows_doesNotStopTheWatch() {
-        WatchListener throwingListener = view -> {
+        WatchListener throwingListener = _ -> {
             throw new IllegalStateException("listener failure");
         };
         ClusterWatch watch = client.watch(throwingListener, scheduler, new Random(1));

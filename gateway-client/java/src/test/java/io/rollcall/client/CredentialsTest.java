@@ -89,7 +89,7 @@ class CredentialsTest {
         ca.issue("server-", "DNS:localhost");
         ca.issue("", NODE_7);
         Files.writeString(directory.resolve("token.jwt"), "first.token.x\n");
-        gateway = FakeGateway.startWith(tls("server-", builder -> {}));
+        gateway = FakeGateway.startWith(tls("server-", _ -> {}));
     }
 
     @AfterEach
@@ -143,7 +143,7 @@ class CredentialsTest {
         Map<String, String> unusable = Map.of("ROLLCALL_CREDENTIALS", "missing", "ROLLCALL_JOIN_TOKEN", "damaged");
         for (GatewayClientBuilder builder : List.of(
                 new GatewayClientBuilder(withoutToken::get),
-                new GatewayClientBuilder(withoutToken::get).settings(name -> null),
+                new GatewayClientBuilder(withoutToken::get).settings(_ -> null),
                 new GatewayClientBuilder(unusable::get).credentials(NodeCredentials.fromDirectory(directory)),
                 new GatewayClientBuilder(unusable::get).settings(Map.of("credentials", directory.toString())::get),
                 new GatewayClientBuilder(unusable::get).plaintextForTests(7))) {
@@ -153,7 +153,7 @@ class CredentialsTest {
         }
 
         assertThatThrownBy(new GatewayClientBuilder(unusable::get)::build).hasMessageContaining("join token");
-        assertThatThrownBy(() -> new GatewayClientBuilder(unusable::get).settings(name -> null))
+        assertThatThrownBy(() -> new GatewayClientBuilder(unusable::get).settings(_ -> null))
                 .hasMessageContaining("join token");
         assertThatThrownBy(new GatewayClientBuilder(Map.of("ROLLCALL_JOIN_TOKEN", "a")::get)::build)
                 .hasMessageContaining("join token");
@@ -246,7 +246,7 @@ class CredentialsTest {
         }
 
         assertThat(tokens).containsExactly("Bearer first.token.x");
-        assertThatThrownBy(() -> GatewayClient.builder().settings(name -> ""))
+        assertThatThrownBy(() -> GatewayClient.builder().settings(_ -> ""))
                 .hasMessageStartingWith("credentials: missing");
         assertThatThrownBy(() ->
                         GatewayClient.builder().settings(Map.of("credentials", "a", "kubernetes-token-file", "b")::get))
@@ -458,7 +458,7 @@ class CredentialsTest {
             scheduler.runNext();
             assertThat(gateway.openStreamCount()).isEqualTo(1);
             assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
-            assertThat(serials.get(serials.size() - 1)).isNotEqualTo(serials.get(0));
+            assertThat(serials.getLast()).isNotEqualTo(serials.getFirst());
         }
     }
 
@@ -467,7 +467,7 @@ class CredentialsTest {
         try (GatewayClient client = builder().build();
                 ClusterWatch watch = client.watch()) {
             await().until(() -> watch.view().isPresent());
-            BigInteger old = serials.get(0);
+            BigInteger old = serials.getFirst();
             ca.issue("", NODE_7);
             client.stats();
 
@@ -537,7 +537,7 @@ class CredentialsTest {
     private String tokenFor(String certificate) throws Exception {
         byte[] hash = MessageDigest.getInstance("SHA-256")
                 .digest(CredentialFile.certificates(directory.resolve(certificate))
-                        .get(0)
+                        .getFirst()
                         .getEncoded());
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
         String claims = "{\"cnf\":{\"x5t#S256\":\"" + base64.encodeToString(hash) + "\"}}";
@@ -564,11 +564,11 @@ class CredentialsTest {
                 String[] parts = next.get(file).split("=", 2);
                 replace(parts[0], parts[1]);
             }
-            assertThat(tokens).hasSize(4).containsOnly(tokens.get(0));
-            assertThat(serials).containsOnly(serials.get(0));
+            assertThat(tokens).hasSize(4).containsOnly(tokens.getFirst());
+            assertThat(serials).containsOnly(serials.getFirst());
             client.stats();
             assertThat(tokens.get(4)).isEqualTo("Bearer " + tokenFor("next-cert.pem"));
-            assertThat(serials.get(4)).isNotEqualTo(serials.get(0));
+            assertThat(serials.get(4)).isNotEqualTo(serials.getFirst());
         }
     }
 
@@ -596,7 +596,7 @@ class CredentialsTest {
     void gateway_withAMismatchedName_isNotTrusted() throws Exception {
         gateway.close();
         ca.issue("other-", "DNS:gateway.example");
-        gateway = FakeGateway.startWith(tls("other-", builder -> {}));
+        gateway = FakeGateway.startWith(tls("other-", _ -> {}));
         try (GatewayClient client = builder().build()) {
             assertThatThrownBy(client::stats)
                     .isInstanceOf(GatewayException.class)
@@ -632,7 +632,7 @@ class CredentialsTest {
     void gateway_withAnUnderscoreInItsName_isVerifiedLikeAnyOther() throws Exception {
         gateway.close();
         ca.issue("other-", "DNS:gateway_1,DNS:*.pods.example,DNS:*.example,email:gateway_3");
-        gateway = FakeGateway.startWith(tls("other-", builder -> {}));
+        gateway = FakeGateway.startWith(tls("other-", _ -> {}));
         for (String name : List.of("gateway_1", "GATEWAY_1.", "gateway_2.pods.example")) {
             try (GatewayClient client = builder().serverName(name).build()) {
                 assertThat(client.stats().totalNodes()).isZero();

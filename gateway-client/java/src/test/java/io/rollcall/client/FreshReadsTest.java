@@ -89,7 +89,7 @@ class FreshReadsTest {
         @Override
         public ManagedChannel dial(Target target, Supplier<Duration> handshakeTimeout) {
             List<Target> backends = balancers.getOrDefault(target, new ArrayList<>(List.of(target)));
-            ManagedChannel channel = plaintext.dial(backends.get(0), handshakeTimeout);
+            ManagedChannel channel = plaintext.dial(backends.getFirst(), handshakeTimeout);
             Collections.rotate(backends, -1);
             return channel;
         }
@@ -120,7 +120,7 @@ class FreshReadsTest {
         for (String host : description.split(", ", -1)) {
             List<HostPort> endpoints =
                     Stream.of(host.split(" [+~] ")).map(this::startGateway).toList();
-            HostPort name = new HostPort("localhost", endpoints.get(0).port());
+            HostPort name = new HostPort("localhost", endpoints.getFirst().port());
             List<Target> addresses =
                     endpoints.stream().map(ip -> new Target(name, ip)).toList();
             hosts.put(new Target(name), host.contains("+") ? addresses : List.of());
@@ -172,7 +172,7 @@ class FreshReadsTest {
         client.nodes();
         client.leader();
         client.stats();
-        ClusterWatch watch = watch(view -> {});
+        ClusterWatch watch = watch(_ -> {});
         await().until(() -> watch.view().isPresent());
 
         Position written = Position.newBuilder()
@@ -190,7 +190,7 @@ class FreshReadsTest {
     @SharedCases("ignored-positions")
     void r1_read_whosePositionIsIgnored_triesOtherTargetsAndThenResyncs(String revisions, long result) {
         connect(revisions.replaceAll("\\d+", "$0@0"));
-        FakeGateway first = gateways.get(0);
+        FakeGateway first = gateways.getFirst();
         first.saveSnapshot();
         advance(first, 2);
         assertThat(client.stats().revision().number()).isEqualTo(5);
@@ -208,7 +208,7 @@ class FreshReadsTest {
     void r2_client_movesToTheFreshestGateway(String operation, String description, long age) {
         connect(description);
         if (operation.equals("watch")) {
-            ClusterWatch watch = watch(view -> {});
+            ClusterWatch watch = watch(_ -> {});
             await().until(() -> watch.age()
                     .filter(it -> it.toSeconds() >= age && it.toSeconds() < age + 50)
                     .isPresent());
@@ -230,13 +230,13 @@ class FreshReadsTest {
     @SharedCases("moved-watches")
     void watchAndRawStream_followTheCallsToAnotherGateway(String description, String fault) {
         connect(description);
-        ClusterWatch watch = watch(view -> {});
+        ClusterWatch watch = watch(_ -> {});
         await().until(() -> watch.view().isPresent());
         Iterator<WatchNodesResponse> raw = openRawStream();
         if (fault.equals("stalled")) {
-            gateways.get(0).stall();
+            gateways.getFirst().stall();
         } else {
-            gateways.get(0).fail();
+            gateways.getFirst().fail();
         }
 
         AtomicLong timeoutMillis = new AtomicLong(100); // The timeout grows until it suffices on a slow machine.
@@ -306,10 +306,10 @@ class FreshReadsTest {
         });
         await().until(() -> watch.view().isPresent());
 
-        gateways.get(0).stateAge(Duration.ofSeconds(4));
-        gateways.get(0).stateAge(Duration.ofSeconds(9));
+        gateways.getFirst().stateAge(Duration.ofSeconds(4));
+        gateways.getFirst().stateAge(Duration.ofSeconds(9));
         await().until(() -> requests.stream().anyMatch(GetLeaderRequest.class::isInstance));
-        gateways.get(0).stateAge(Duration.ZERO);
+        gateways.getFirst().stateAge(Duration.ZERO);
 
         await().until(() -> ages.size() >= 2);
         assertThat(ages).containsExactly(Duration.ofSeconds(4), Duration.ZERO);

@@ -59,7 +59,7 @@ class GatewayClientTest {
      */
     private static FakeGateway secondOf(FakeGateway gatewayA, FakeGateway gatewayB) {
         List<Target> targets = List.of(Target.parse(gatewayA.target()), Target.parse(gatewayB.target()));
-        return TargetOrder.order(targets, "spiffe://test/ns/test/node/7").get(1).equals(targets.get(0))
+        return TargetOrder.order(targets, "spiffe://test/ns/test/node/7").get(1).equals(targets.getFirst())
                 ? gatewayA
                 : gatewayB;
     }
@@ -202,7 +202,7 @@ class GatewayClientTest {
 
             await().until(() -> !lost.isEmpty());
             gateway.recover();
-            assertThat(lost.get(0)).hasMessageContaining("no response to a heartbeat within 900 ms");
+            assertThat(lost.getFirst()).hasMessageContaining("no response to a heartbeat within 900 ms");
         }
     }
 
@@ -233,15 +233,13 @@ class GatewayClientTest {
             gateway.close();
             // Accept either status. Closing the gateway causes UNAVAILABLE, but on a busy machine a heartbeat may
             // already have failed with DEADLINE_EXCEEDED.
-            String outage = await().until(
-                            () -> listener.callbacks.get(listener.callbacks.size() - 1),
-                            last -> last.startsWith("outage"));
+            String outage = await().until(() -> listener.callbacks.getLast(), last -> last.startsWith("outage"));
             assertThat(outage).isIn("outage UNAVAILABLE", "outage DEADLINE_EXCEEDED");
 
             // Netty releases the port shortly after the server has closed.
             try (FakeGateway successor = await().pollDelay(Duration.ZERO)
                     .ignoreException(UncheckedIOException.class)
-                    .until(() -> FakeGateway.startAt(gateway.port()), started -> true)) {
+                    .until(() -> FakeGateway.startAt(gateway.port()), _ -> true)) {
                 await().until(() -> successor.isRegistered(7));
                 // Poll, because the gateway records the registration slightly before the node's listener is notified.
                 await().untilAsserted(() ->
@@ -275,7 +273,7 @@ class GatewayClientTest {
                 server.accept().close();
                 count.incrementAndGet();
             }
-        } catch (IOException expected) {
+        } catch (IOException _) {
             // The test has closed the server socket.
         }
     }

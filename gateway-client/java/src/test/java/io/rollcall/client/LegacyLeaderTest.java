@@ -100,7 +100,7 @@ class LegacyLeaderTest {
             case "heartbeat" -> run();
             case "leader" -> client.leader();
             case "stats" -> client.stats();
-            case "watch" -> client.watch().awaitView(view -> true, Eventually.TIMEOUT);
+            case "watch" -> client.watch().awaitView(_ -> true, Eventually.TIMEOUT);
             case "registration" -> {
                 gateway.expire(7);
                 heartbeats.runNext();

@@ -218,7 +218,7 @@ class SharedCasesTest {
         session.close();
 
         isBroken.set(true);
-        ClusterWatch watch = client.watch(view -> {}, new ImmediateScheduler(), new Random(1));
+        ClusterWatch watch = client.watch(_ -> {}, new ImmediateScheduler(), new Random(1));
         await().until(() -> watch.view().isPresent());
     }
 
@@ -274,7 +274,7 @@ class SharedCasesTest {
             }
             // The addresses differ in their ports, because not every system has several loopback addresses. The name
             // leads gRPC to the first address.
-            HostPort name = new HostPort("localhost", endpoints.get(0).port());
+            HostPort name = new HostPort("localhost", endpoints.getFirst().port());
             hosts.put(
                     new Target(name),
                     endpoints.stream().map(ip -> new Target(name, ip)).toList());
@@ -321,7 +321,7 @@ class SharedCasesTest {
             case "write" -> client.evict(8);
             case "register" -> register(client, new SessionListener() {});
             case "watch" -> {
-                ClusterWatch watch = client.watch(view -> {}, new ImmediateScheduler(), new Random(1));
+                ClusterWatch watch = client.watch(_ -> {}, new ImmediateScheduler(), new Random(1));
                 await().until(() -> watch.view().isPresent());
             }
             default -> throw new IllegalArgumentException(operation);
@@ -505,7 +505,7 @@ class SharedCasesTest {
         if (caller.equals("session")) {
             register(client, new SessionListener() {});
         } else {
-            client.watch(view -> {}, scheduler, new Random(1));
+            client.watch(_ -> {}, scheduler, new Random(1));
         }
         refuse(gateway, code, requested);
         scheduler.runNext();
@@ -577,7 +577,7 @@ class SharedCasesTest {
     @ParameterizedTest
     @SharedCases("views")
     void view_offersLiveNodesByDefault(String snapshot, String change, String live, String all) {
-        ViewAssembler assembler = new ViewAssembler(node -> true);
+        ViewAssembler assembler = new ViewAssembler(_ -> true);
         assembler.begin(false);
         WatchSnapshot.Builder nodes = WatchSnapshot.newBuilder().setComplete(true);
         Stream.of(snapshot.split(", ")).forEach(node -> nodes.addNodes(node(node)));
@@ -601,7 +601,7 @@ class SharedCasesTest {
     @SharedCases("unknown-changes")
     void unknownChange_isSkipped_andAdvancesTheRevision(String messages, String delivered) {
         List<Long> revisions = new ArrayList<>();
-        ViewAssembler assembler = new ViewAssembler(node -> true);
+        ViewAssembler assembler = new ViewAssembler(_ -> true);
         assembler.begin(false);
         assembler.apply(WatchNodesResponse.newBuilder()
                 .setSnapshot(WatchSnapshot.newBuilder().setComplete(true))
@@ -628,7 +628,7 @@ class SharedCasesTest {
     @SharedCases("other-branches")
     void progressOnAnotherBranch_isAGap_unlessTheNamespaceIsEmpty(long revision, boolean needsSnapshot) {
         WatchNodesResponse.Builder message = WatchNodesResponse.newBuilder().setRevision(revision);
-        ViewAssembler assembler = new ViewAssembler(node -> true);
+        ViewAssembler assembler = new ViewAssembler(_ -> true);
         assembler.begin(false);
         message.setBranch(1).getSnapshotBuilder().setComplete(true);
         assembler.apply(message.build());

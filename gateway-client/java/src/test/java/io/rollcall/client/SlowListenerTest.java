@@ -17,7 +17,7 @@ class SlowListenerTest {
                 FakeGateway gateway = FakeGateway.start();
                 GatewayClient client = gateway.client(7)) {
             try {
-                client.watch(view -> Uninterruptibles.awaitUninterruptibly(release));
+                client.watch(_ -> Uninterruptibles.awaitUninterruptibly(release));
 
                 Eventually.await()
                         .untilAsserted(() -> assertThat(log.messages)

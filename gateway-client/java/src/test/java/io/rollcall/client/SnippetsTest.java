@@ -113,8 +113,8 @@ class SnippetsTest {
             assertThat(methods).hasSize(1);
             var constructor = test.getDeclaredConstructor();
             constructor.setAccessible(true);
-            methods.get(0).setAccessible(true);
-            methods.get(0).invoke(constructor.newInstance());
+            methods.getFirst().setAccessible(true);
+            methods.getFirst().invoke(constructor.newInstance());
         }
     }
 }

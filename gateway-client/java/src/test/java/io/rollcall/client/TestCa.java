@@ -90,7 +90,7 @@ public final class TestCa {
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .start();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return abort("openssl is missing (on Debian or Ubuntu: apt-get install openssl)");
         }
     }

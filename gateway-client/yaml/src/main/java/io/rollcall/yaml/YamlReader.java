@@ -107,7 +107,7 @@ public final class YamlReader {
         String text;
         try {
             text = InputText.decode(content);
-        } catch (CharConversionException e) {
+        } catch (CharConversionException _) {
             throw new YamlException("the file " + InputText.NOT_UTF8);
         }
         try {
@@ -118,7 +118,7 @@ public final class YamlReader {
                     "the value or comment is too long (expected: at most " + MAX_RUN_LENGTH + " characters on a line)");
         } catch (MarkedYAMLException e) {
             throw problem(e.getProblemMark(), explain(String.valueOf(e.getProblem()), text));
-        } catch (NumberFormatException e) { // SnakeYAML 2.5 does not check the range of an eight-digit escape.
+        } catch (NumberFormatException _) { // SnakeYAML 2.5 does not check the range of an eight-digit escape.
             throw new YamlException(explain("escape", text));
         } catch (ReaderException e) {
             throw new YamlException(

@@ -101,12 +101,12 @@ final class CeilingServer {
 
         private ServerCallHandler<byte[], byte[]> handler(String name) {
             return switch (name) {
-                case WATCH -> (call, headers) -> watches.add(call);
-                case PUBLISH -> (call, headers) -> new FixedReplyListener(call, reply, watches::send);
+                case WATCH -> (call, _) -> watches.add(call);
+                case PUBLISH -> (call, _) -> new FixedReplyListener(call, reply, watches::send);
                 default ->
                     RawMethod.isStreaming(name)
-                            ? (call, headers) -> new EchoListener(call)
-                            : (call, headers) -> new FixedReplyListener(call, reply, request -> {});
+                            ? (call, _) -> new EchoListener(call)
+                            : (call, _) -> new FixedReplyListener(call, reply, _ -> {});
             };
         }
     }

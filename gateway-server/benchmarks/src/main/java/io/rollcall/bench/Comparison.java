@@ -42,7 +42,7 @@ final class Comparison {
     /** Collects the results of one server. */
     interface Samples {
         /** Ignores the results of a warm-up. */
-        Samples DISCARDED = (metric, value) -> {};
+        Samples DISCARDED = (_, _) -> {};
 
         void add(String metric, double value);
     }
@@ -75,7 +75,7 @@ final class Comparison {
      * they measure only once, and not in every round.
      */
     Samples samplesOf(String server) {
-        return (metric, value) -> metrics.computeIfAbsent(metric, name -> LinkedListMultimap.create())
+        return (metric, value) -> metrics.computeIfAbsent(metric, _ -> LinkedListMultimap.create())
                 .put(server, value);
     }
 

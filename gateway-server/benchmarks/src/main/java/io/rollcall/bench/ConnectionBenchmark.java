@@ -72,7 +72,7 @@ record ConnectionBenchmark(Testbed testbed) {
         while (!done.isDone()) {
             long due = start + latencies.size() * Bystander.PERIOD.toNanos();
             TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
-            latencies.add(stream.send().thenApply(acknowledged -> (System.nanoTime() - due) / 1e6));
+            latencies.add(stream.send().thenApply(_ -> (System.nanoTime() - due) / 1e6));
         }
         Nodes.await(CompletableFuture.allOf(latencies.toArray(CompletableFuture<?>[]::new)));
         return latencies.stream().map(CompletableFuture::join).sorted().toList();
@@ -98,7 +98,7 @@ record ConnectionBenchmark(Testbed testbed) {
             }
             int node = disconnected.remove();
             HeartbeatStream stream = fleet.openStream(node);
-            return stream.send().thenCompose(acknowledged -> {
+            return stream.send().thenCompose(_ -> {
                 stream.cancel();
                 fleet.disconnect(node);
                 disconnected.add(node);

@@ -114,7 +114,7 @@ final class Etcd implements WatchClient {
                 "--config="
                         + Files.writeString(certs.resolve("gateway-on-etcd.yaml"), settingsWithoutNamespaces(certs)),
                 "--store=etcd",
-                "--etcd-endpoints=" + address.members().get(0),
+                "--etcd-endpoints=" + address.members().getFirst(),
                 "--etcd-prefix=" + PREFIX,
                 "--etcd-ca=" + address.ca().orElseThrow(),
                 "--etcd-certificate=" + address.certificate().orElseThrow(),
@@ -179,7 +179,7 @@ final class Etcd implements WatchClient {
                 .build();
         ListenableFuture<byte[]> stored = ClientCalls.futureUnaryCall(
                 channel.newCall(PUT, CallOptions.DEFAULT.withExecutor(directExecutor())), request.toByteArray());
-        return Futures.transform(stored, reply -> lease, directExecutor());
+        return Futures.transform(stored, _ -> lease, directExecutor());
     }
 
     @Override

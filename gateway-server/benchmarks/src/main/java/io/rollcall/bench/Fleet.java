@@ -103,7 +103,7 @@ final class Fleet implements Closeable {
 
     private void sendHeartbeat(int node, HeartbeatStream current) {
         HeartbeatStream stream = current.whenClosed().isDone() ? openStream(node) : current;
-        stream.send().whenComplete((acknowledged, failure) -> {
+        stream.send().whenComplete((_, failure) -> {
             if (failure == null) {
                 acknowledgedAt.put(node, System.nanoTime());
             } else if (failure instanceof IOException notAcknowledged) {

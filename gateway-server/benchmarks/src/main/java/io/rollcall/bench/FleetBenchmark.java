@@ -41,7 +41,7 @@ record FleetBenchmark(Testbed testbed) {
                 Nodes nodes = new Nodes(testbed.certs(), gateway.port(), NODES);
                 Fleet fleet = Fleet.ofGateway(nodes);
                 Bystander bystander = new Bystander(testbed.certs(), gateway.port())) {
-            nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
+            nodes.register((_, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
             bystander.register();
             bystander.sendHeartbeats(WARM_UP);
             measureRounds(
@@ -58,9 +58,9 @@ record FleetBenchmark(Testbed testbed) {
         try (ServerProcess etcd = Etcd.start(testbed.certs(), testbed.scratch());
                 Nodes nodes = Nodes.withoutTokens(testbed.certs(), etcd.port(), NODES);
                 Fleet fleet = Fleet.ofEtcd(nodes)) {
-            nodes.register((channel, id) -> fleet.keepAliveAfter(Futures.immediateVoidFuture(), id - 1));
+            nodes.register((_, id) -> fleet.keepAliveAfter(Futures.immediateVoidFuture(), id - 1));
             fleet.awaitAcknowledgments(System.nanoTime());
-            measureRounds(etcd, fleet, samples, schedule -> {});
+            measureRounds(etcd, fleet, samples, _ -> {});
         }
     }
 

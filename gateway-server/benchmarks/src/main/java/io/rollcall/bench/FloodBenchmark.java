@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Measures how a flood of requests ({@link Flooder}) or of TLS handshakes ({@link HandshakeBurst}) affects the
@@ -175,7 +174,7 @@ record FloodBenchmark(Testbed testbed) {
             long start = System.nanoTime();
             request.send();
             slowest = Math.max(slowest, (System.nanoTime() - start) / 1e6);
-        } while (!process.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        } while (!process.waitFor(POLL_INTERVAL));
         return slowest;
     }
 

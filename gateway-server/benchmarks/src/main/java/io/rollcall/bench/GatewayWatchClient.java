@@ -21,7 +21,7 @@ final class GatewayWatchClient implements WatchClient {
     static WatchNodesResponse captureMessage(Path certs, int port) throws IOException, InterruptedException {
         GatewayWatchClient client = new GatewayWatchClient();
         try (Nodes nodes = new Nodes(certs, port, 1)) {
-            ManagedChannel channel = nodes.channels().get(0);
+            ManagedChannel channel = nodes.channels().getFirst();
             Nodes.await(client.publish(channel, 1, DeliveryRecorder.now()));
             WatchNodesRequest request = watchRequest(channel);
             Nodes.await(client.publish(channel, 1, DeliveryRecorder.now()));

@@ -101,7 +101,7 @@ final class HandshakeBurst {
                 SSLEngine engine = tls.newEngine(ByteBufAllocator.DEFAULT, "localhost", 0);
                 clients.add(new Client(engine, output(engine)));
             } else {
-                clients.add(clients.get(0));
+                clients.add(clients.getFirst());
             }
         }
         return clients;

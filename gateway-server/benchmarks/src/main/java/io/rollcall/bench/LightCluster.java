@@ -155,7 +155,7 @@ final class LightCluster implements Closeable {
             return false;
         }
         CompletableFuture<GetStatsResponse> reply =
-                members.get(0).call(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance());
+                members.getFirst().call(GatewayServiceGrpc.getGetStatsMethod(), GetStatsRequest.getDefaultInstance());
         Nodes.await(reply);
         GetStatsResponse stats = reply.join();
         return stats.getActiveNodes() == live && stats.getSuspectedNodes() == 0 && hasSeen(stats.getRevision());

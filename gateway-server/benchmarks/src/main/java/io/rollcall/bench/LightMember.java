@@ -89,7 +89,7 @@ final class LightMember {
                 .setEpoch(reply.getEpoch())
                 .setBootstrapped(reply.getIsBootstrap())
                 .build();
-        new Unary<>(GatewayServiceGrpc.getReportReadyMethod(), ready, acknowledged -> isReady = true).start();
+        new Unary<>(GatewayServiceGrpc.getReportReadyMethod(), ready, _ -> isReady = true).start();
     }
 
     /** Repeats a unary call until it succeeds. */

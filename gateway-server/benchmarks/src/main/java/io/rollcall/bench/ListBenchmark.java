@@ -36,7 +36,7 @@ record ListBenchmark(Testbed testbed) {
         for (Target gateway : gateways) {
             heartbeats.add(startBackgroundTraffic(gateway.nodes()));
         }
-        compare(gateways, GET_NODES, connection -> new byte[0]);
+        compare(gateways, GET_NODES, _ -> new byte[0]);
         // An identical registration changes no state, so this measures only the cost of the node list in the reply.
         compare(gateways, REGISTER_NODE, Nodes::repeatedRegistration);
         for (Load load : heartbeats) {
@@ -45,7 +45,7 @@ record ListBenchmark(Testbed testbed) {
     }
 
     private void compare(List<Target> gateways, String method, Load.Requests requests) throws Exception {
-        int bytes = replyBytes(gateways.get(0), method, requests);
+        int bytes = replyBytes(gateways.getFirst(), method, requests);
         Target ceiling = testbed.startCeiling(CONNECTIONS, bytes);
         Map<Target, Supplier<Load>> loads = new LinkedHashMap<>();
         gateways.forEach(gateway -> loads.put(gateway, load(gateway, method, requests)));
@@ -83,7 +83,7 @@ record ListBenchmark(Testbed testbed) {
     }
 
     private static int replyBytes(Target gateway, String method, Load.Requests requests) {
-        ManagedChannel channel = gateway.nodes().channels().get(0);
+        ManagedChannel channel = gateway.nodes().channels().getFirst();
         return ClientCalls.blockingUnaryCall(
                 channel, RawMethod.of(method, RawMethod.LENGTH), CallOptions.DEFAULT, requests.of(0));
     }

@@ -118,7 +118,7 @@ final class Load implements Closeable {
      * @throws IOException if a call failed
      */
     private void run(Duration time) throws IOException, InterruptedException {
-        Thread.sleep(time.toMillis());
+        Thread.sleep(time);
         requireSuccess();
     }
 

@@ -93,7 +93,7 @@ public final class Main {
             case "scale" -> new ScaleBenchmark(testbed).measure();
             case "limit" -> LimitBenchmark.measure(testbed);
             case "failover" ->
-                new FailoverBenchmark(testbed.builds().get(0), testbed.certs(), testbed.scratch()).measure();
+                new FailoverBenchmark(testbed.builds().getFirst(), testbed.certs(), testbed.scratch()).measure();
             case "floods" -> new FloodBenchmark(testbed).measure();
             case "renewals" -> new RenewalBenchmark(testbed).measure();
             case "namespaces" -> new NamespaceBenchmark(testbed).measure();

@@ -61,7 +61,7 @@ record MemoryBenchmark(Testbed testbed) {
     private static Comparison.Measurement residentWhenIdle(ServerProcess.Launcher launcher) {
         return samples -> {
             try (ServerProcess server = launcher.launch()) {
-                Thread.sleep(IDLE_TIME.toMillis());
+                Thread.sleep(IDLE_TIME);
                 samples.add("resident memory when idle, MiB", server.residentMebibytes());
             }
         };
@@ -72,7 +72,7 @@ record MemoryBenchmark(Testbed testbed) {
         try (ServerProcess gateway = ServerProcess.gateway(build, testbed.certs(), dataDir, PrefilledStore.OPTIONS);
                 Nodes caller = new Nodes(testbed.certs(), gateway.port(), 1)) {
             GatewayServiceBlockingStub stub =
-                    GatewayServiceGrpc.newBlockingStub(caller.channels().get(0));
+                    GatewayServiceGrpc.newBlockingStub(caller.channels().getFirst());
             String page = "";
             int listed = 0;
             do {

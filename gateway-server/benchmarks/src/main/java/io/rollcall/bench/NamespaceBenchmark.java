@@ -48,7 +48,7 @@ record NamespaceBenchmark(Testbed testbed) {
         installations.forEach((name, installation) -> comparison.add(name, samples -> {
             try (ServerProcess gateway = installation.start(List.of())) {
                 samples.add("CPU until ready, s", gateway.cpuMicros() / 1e6);
-                Thread.sleep(SETTLING_TIME.toMillis());
+                Thread.sleep(SETTLING_TIME);
                 samples.add("idle CPU, % of a core", gateway.cpuPercentDuring(RUN_TIME));
             }
         }));
@@ -61,7 +61,7 @@ record NamespaceBenchmark(Testbed testbed) {
             try (ServerProcess gateway = installation.startFromCopy();
                     Nodes nodes = installation.connect()) {
                 Fleet fleet = Fleet.ofGateway(nodes);
-                nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
+                nodes.register((_, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
                 measure(gateway, fleet, nodes, new GatewayWatchClient(), samples);
             }
         }));
@@ -75,7 +75,7 @@ record NamespaceBenchmark(Testbed testbed) {
         try (ServerProcess etcd = Etcd.start(testbed.certs(), Files.createTempDirectory(testbed.scratch(), Etcd.NAME));
                 Nodes nodes = Nodes.withoutTokens(testbed.certs(), etcd.port(), NAMESPACES * NODES_EACH)) {
             Fleet fleet = Fleet.ofEtcd(nodes);
-            nodes.register((channel, id) -> fleet.keepAliveAfter(Futures.immediateVoidFuture(), id - 1));
+            nodes.register((_, id) -> fleet.keepAliveAfter(Futures.immediateVoidFuture(), id - 1));
             measure(etcd, fleet, nodes, new Etcd(), samples);
         }
     }
@@ -85,7 +85,7 @@ record NamespaceBenchmark(Testbed testbed) {
         try (fleet) {
             DeliveryRecorder watches = new DeliveryRecorder();
             nodes.channels().forEach(channel -> client.watch(channel, watches));
-            Thread.sleep(SETTLING_TIME.toMillis());
+            Thread.sleep(SETTLING_TIME);
             long start = System.nanoTime();
             samples.add("CPU, % of a core", server.cpuPercentDuring(RUN_TIME));
             samples.add("resident memory, MiB", server.residentMebibytes());

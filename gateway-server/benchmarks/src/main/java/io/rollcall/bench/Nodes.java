@@ -82,7 +82,7 @@ final class Nodes implements Closeable {
 
     /** Registers all nodes with a gateway. */
     void register() throws IOException, InterruptedException {
-        register((channel, id) -> register(id));
+        register((_, id) -> register(id));
     }
 
     ListenableFuture<?> register(int id) {
@@ -159,7 +159,7 @@ final class Nodes implements Closeable {
             for (ManagedChannel channel : channels) {
                 channel.awaitTermination(10, TimeUnit.SECONDS);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -79,7 +79,7 @@ record RegistrationBenchmark(Testbed testbed) {
         Registrar registrar = target.isEtcd() ? Etcd::register : GATEWAY_REGISTRAR;
         return Futures.transformAsync(
                 registrar.register(target.nodes().channels().get(node - 1), node),
-                reply -> registerUntil(end, target, node, count),
+                _ -> registerUntil(end, target, node, count),
                 MoreExecutors.directExecutor());
     }
 }

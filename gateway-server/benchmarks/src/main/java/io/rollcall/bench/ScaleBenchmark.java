@@ -33,7 +33,7 @@ record ScaleBenchmark(Testbed testbed) {
             ServerProcess first = closer.register(ServerProcess.gateway(build, testbed.certs(), dataDir, options));
             Nodes nodes = new Nodes(testbed.certs(), port, NODES);
             Fleet fleet = closer.register(Fleet.ofGateway(nodes));
-            nodes.register((channel, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
+            nodes.register((_, id) -> fleet.keepAliveAfter(nodes.register(id), id - 1));
             fleet.awaitAcknowledgments(System.nanoTime());
             BystanderProcess bystander = closer.register(new BystanderProcess(testbed.certs(), port));
             bystander.start();

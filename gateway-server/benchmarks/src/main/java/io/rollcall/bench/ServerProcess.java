@@ -130,7 +130,7 @@ final class ServerProcess implements Closeable {
     }
 
     int port() {
-        return ports.get(0);
+        return ports.getFirst();
     }
 
     int consolePort() {
@@ -162,7 +162,7 @@ final class ServerProcess implements Closeable {
         long deadline = System.nanoTime() + MAX_BACKGROUND_TIME.toNanos();
         long before = cpuMicros();
         while (System.nanoTime() - deadline < 0) {
-            Thread.sleep(IDLE_PERIOD.toMillis());
+            Thread.sleep(IDLE_PERIOD);
             long after = cpuMicros();
             if (after - before <= MAX_IDLE_CPU_MICROS) {
                 return after;
@@ -175,7 +175,7 @@ final class ServerProcess implements Closeable {
 
     double cpuPercentDuring(Duration time) throws IOException, InterruptedException {
         long before = cpuMicros();
-        Thread.sleep(time.toMillis());
+        Thread.sleep(time);
         return (cpuMicros() - before) / 10.0 / time.toMillis();
     }
 
@@ -233,7 +233,7 @@ final class ServerProcess implements Closeable {
                 process.destroyForcibly();
                 throw new IOException("the server did not exit within a minute");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
         }

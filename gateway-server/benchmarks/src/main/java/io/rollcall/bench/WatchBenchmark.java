@@ -40,7 +40,7 @@ record WatchBenchmark(Testbed testbed) {
     void measure() throws Exception {
         List<Target> gateways = testbed.startGateways(FEW.watchers(), Nodes.UNRESTRICTED);
         WatchNodesResponse message = GatewayWatchClient.captureMessage(
-                testbed.certs(), gateways.get(0).server().port());
+                testbed.certs(), gateways.getFirst().server().port());
         Map<Target, Watchers> servers = watchGateways(gateways, FEW);
         Target ceiling = testbed.startCeiling(FEW.watchers(), 0);
         servers.put(ceiling, new Watchers(ceiling, new CeilingWatchClient(message), FEW));
@@ -65,7 +65,7 @@ record WatchBenchmark(Testbed testbed) {
         try {
             servers.values().forEach(watchers -> watchers.publishOn(publisher));
             addEtcd(servers, MANY);
-            Thread.sleep(MANY.warmUp().toMillis());
+            Thread.sleep(MANY.warmUp());
         } finally {
             publisher.shutdownNow();
         }
@@ -130,10 +130,10 @@ record WatchBenchmark(Testbed testbed) {
             ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
             try {
                 publishOn(publisher);
-                Thread.sleep(workload.rampUp().toMillis());
+                Thread.sleep(workload.rampUp());
                 deliveries.reset();
                 long before = target.server().cpuMicros();
-                Thread.sleep(time.toMillis());
+                Thread.sleep(time);
                 long cpu = target.server().cpuMicros() - before;
                 List<Long> delays = deliveries.delays();
                 double seconds = time.toMillis() / 1e3;

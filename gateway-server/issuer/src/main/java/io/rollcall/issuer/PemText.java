@@ -34,7 +34,7 @@ public final class PemText {
 
     public static X509Certificate certificate(String pem) throws GeneralSecurityException {
         try {
-            return Pem.certificates(bytes(pem)).get(0);
+            return Pem.certificates(bytes(pem)).getFirst();
         } catch (PemException e) {
             throw new CertificateException(e.getMessage(), e);
         }

@@ -108,7 +108,7 @@ final class Installation implements AutoCloseable {
             port = Integer.parseInt(ready.group(1));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new UncheckedIOException(new InterruptedIOException("interrupted while the gateway was starting"));
         }
@@ -147,10 +147,10 @@ final class Installation implements AutoCloseable {
     /** Returns whether the process has exited by itself. After a timeout or an interrupt, it is killed. */
     private static boolean awaitExit(Process child) {
         try {
-            if (child.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            if (child.waitFor(TIMEOUT)) {
                 return true;
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         child.toHandle().destroyForcibly();

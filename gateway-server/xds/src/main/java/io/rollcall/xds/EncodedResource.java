@@ -39,7 +39,7 @@ final class EncodedResource {
     /** Returns the xDS version string for a response that contains these resources. */
     static String version(List<EncodedResource> resources) {
         return resources.size() == 1
-                ? resources.get(0).version
+                ? resources.getFirst().version
                 : hash(resources.stream()
                         .map(EncodedResource::version)
                         .collect(Collectors.joining())

@@ -193,7 +193,7 @@ final class Resources {
         state.readyNodes()
                 .forEach(node -> node.details().capabilities().stream()
                         .distinct()
-                        .forEach(capability -> index.computeIfAbsent(capability, name -> new ArrayList<>())
+                        .forEach(capability -> index.computeIfAbsent(capability, _ -> new ArrayList<>())
                                 .add(node)));
         return index;
     }

@@ -37,7 +37,7 @@ class AdsSessionTest {
     private DiscoveryResponse response() {
         List<DiscoveryResponse> all = responses();
         assertThat(all).hasSize(1);
-        return all.get(0);
+        return all.getFirst();
     }
 
     private Map<String, Object> contents() {

@@ -50,7 +50,7 @@ class AdsStreamTest {
     private final AtomicLong nanos = new AtomicLong(77);
     private final ManualScheduler timer = new ManualScheduler(nanos::get);
     private final Deque<Runnable> pool = new ArrayDeque<>();
-    private final Feed feed = new Feed(namespace -> 10, new Tenants(), new WatchThreads(pool::add, timer, nanos::get));
+    private final Feed feed = new Feed(_ -> 10, new Tenants(), new WatchThreads(pool::add, timer, nanos::get));
     private final AtomicLong retainedBytes = new AtomicLong();
     /**
      * An action that runs once, when the code under test next reads the clock. The thread pool's tasks read the clock
@@ -63,14 +63,7 @@ class AdsStreamTest {
      * can be in flight at a time.
      */
     private final XdsContext context = new XdsContext(
-            feed,
-            name -> new NamespaceRuntime(),
-            name -> {},
-            nack -> {},
-            name -> 2,
-            timer,
-            Clock.systemUTC(),
-            this::readClock);
+            feed, _ -> new NamespaceRuntime(), _ -> {}, _ -> {}, _ -> 2, timer, Clock.systemUTC(), this::readClock);
 
     private final XdsNamespace namespace = new XdsNamespace(ALPHA, context);
 

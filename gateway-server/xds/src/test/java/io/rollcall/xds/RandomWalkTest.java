@@ -86,7 +86,7 @@ class RandomWalkTest {
             switch (statuses.containsKey(id) ? random.nextInt(4) : 0) {
                 case 0 -> {
                     List<String> capabilities = new ArrayList<>(CAPABILITIES);
-                    capabilities.removeIf(capability -> random.nextBoolean());
+                    capabilities.removeIf(_ -> random.nextBoolean());
                     String host = HOSTS.get(random.nextInt(HOSTS.size()));
                     details.put(id, new NodeDetails(host, 5000, capabilities, Map.of()));
                     setStatus(id, NodeStatus.ACTIVE);
@@ -111,14 +111,14 @@ class RandomWalkTest {
         private void changeSubscription() {
             ResourceType type = ResourceType.values()[random.nextInt(4)];
             List<String> names = new ArrayList<>(SERVICES);
-            names.removeIf(name -> random.nextInt(3) > 0);
+            names.removeIf(_ -> random.nextInt(3) > 0);
             if (names.isEmpty() && !subscribed.containsKey(type)) {
                 names.add("raft"); // Avoid an empty first request, which xDS may treat as a wildcard subscription.
             }
             session.subscribe(type, names);
             subscribed.put(type, names);
             sent.remove(type);
-            clientView.computeIfAbsent(type, first -> new TreeMap<>()).keySet().retainAll(names);
+            clientView.computeIfAbsent(type, _ -> new TreeMap<>()).keySet().retainAll(names);
         }
 
         private void read() {

@@ -52,7 +52,7 @@ class SharedResourcesTest {
         for (int change = 1; change <= 250; change++) { // 100 changes per second
             state.join(1 + change % 5);
             long revision = revision();
-            if (sent.isEmpty() || sent.get(sent.size() - 1) != revision) {
+            if (sent.isEmpty() || sent.getLast() != revision) {
                 sent.add(revision);
             }
             advance(10);

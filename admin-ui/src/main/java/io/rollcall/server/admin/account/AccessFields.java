@@ -2,7 +2,6 @@ package io.rollcall.server.admin.account;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.javalin.http.Context;
@@ -88,7 +87,7 @@ public record AccessFields(List<Row> rows, List<String> shown) {
      */
     static AccessFields of(RoleBindings access) {
         List<Row> rows = new ArrayList<>();
-        for (Role role : Lists.reverse(List.of(Role.values()))) {
+        for (Role role : List.of(Role.values()).reversed()) {
             rows.add(
                     role == access.everywhere()
                             ? new Row(role.label(), true, List.of(), List.of())

@@ -190,7 +190,7 @@ public record AccountApi(
     private static Access json(RoleBindings access) {
         Role globalRole = access.everywhere();
         SortedMap<String, String> teams = new TreeMap<>();
-        access.teams().forEach((id, team) -> teams.put(team.name(), team.role().label()));
+        access.teams().forEach((_, team) -> teams.put(team.name(), team.role().label()));
         return new Access(
                 globalRole == null ? null : globalRole.label(),
                 teams,

@@ -79,7 +79,7 @@ public final class Accounts {
                 store,
                 RecordStore.Kind.ACCOUNT,
                 Account.class,
-                (account, before, after) -> firstAdministrator.accountChanged(account));
+                (account, _, _) -> firstAdministrator.accountChanged(account));
         firstAdministrator.prepare(this, random);
     }
 
@@ -125,7 +125,7 @@ public final class Accounts {
         // accounts exist.
         boolean matches =
                 password.length() <= MAX_PASSWORD_LENGTH && hasher.matches(owner, password, hash, isKnownClient);
-        return account.filter(found -> matches || OneTimePassword.matches(password, hash));
+        return account.filter(_ -> matches || OneTimePassword.matches(password, hash));
     }
 
     /** Returns whether the password is the user's current one-time password. */
@@ -240,7 +240,7 @@ public final class Accounts {
     }
 
     void remove(Account account, List<Change> conditions) throws IOException {
-        edit(account, old -> null, conditions);
+        edit(account, _ -> null, conditions);
     }
 
     /** Returns whether the account is the only one that can manage accounts. */

@@ -115,7 +115,7 @@ public final class ApiTokens {
     /** Records that a valid token was used. Blocks on the store at most once an hour for each token. */
     public void recordUse(String secret) {
         String key = Secrets.fingerprint(secret);
-        uses.record(key, clock.instant(), tokens.condition(key, stored -> true));
+        uses.record(key, clock.instant(), tokens.condition(key, _ -> true));
     }
 
     /**
@@ -127,7 +127,7 @@ public final class ApiTokens {
      */
     public List<Change> conditions(String secret) {
         String key = Secrets.fingerprint(secret);
-        List<Change> conditions = new ArrayList<>(List.of(tokens.condition(key, stored -> true)));
+        List<Change> conditions = new ArrayList<>(List.of(tokens.condition(key, _ -> true)));
         tokens.get(key).ifPresent(stored -> conditions.addAll(owners.conditions(stored.owner())));
         return conditions;
     }
@@ -143,7 +143,7 @@ public final class ApiTokens {
 
     /** Returns all listed tokens, sorted by owner and name. */
     public List<ApiToken> all() {
-        return list(token -> true).stream().map(Listed::token).toList();
+        return list(_ -> true).stream().map(Listed::token).toList();
     }
 
     /** Like {@link #stored}, but omits the revoked tokens, and those that have been renewed. */

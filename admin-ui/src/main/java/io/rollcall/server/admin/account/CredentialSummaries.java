@@ -48,7 +48,7 @@ final class CredentialSummaries {
 
     /** @param identities at least one identity; all have the same kind, namespace and creator */
     static RemainingCredential of(List<EnrolledIdentity> identities) {
-        EnrolledIdentity first = identities.get(0);
+        EnrolledIdentity first = identities.getFirst();
         String namespace = first.namespace().name();
         List<String> names =
                 identities.stream().map(identity -> identity.name().toString()).toList();

@@ -68,7 +68,7 @@ final class FirstAdministrator {
             if (accounts.all().isEmpty()) {
                 create(accounts, random);
             }
-        } catch (WriteConflictException e) {
+        } catch (WriteConflictException _) {
             log.info("Another gateway has just set the password of console user {}", USER);
         }
         settlePendingFile(accounts);
@@ -157,7 +157,7 @@ final class FirstAdministrator {
     static String readIfExists(Path file) throws IOException {
         try {
             return Files.readString(file).strip();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return "";
         }
     }

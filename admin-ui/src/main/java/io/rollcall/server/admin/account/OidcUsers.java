@@ -37,7 +37,7 @@ public record OidcUsers(SignIns signIns, Creations creations, AuditedActions act
                 .creators(viewer)
                 .filter(creator -> creator.userDisplayName() != null)
                 .forEach(creator -> names.put(creator.user(), creator.userDisplayName()));
-        List<TokenOwner> owners = personalTokens(owner -> true).stream()
+        List<TokenOwner> owners = personalTokens(_ -> true).stream()
                 .map(listed -> listed.token().owner())
                 .toList();
         owners.forEach(owner -> names.put(owner.name(), owner.displayName()));

@@ -89,7 +89,7 @@ public final class PasswordHasher {
                         || !slots.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                     throw new BusyException();
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new BusyException();
             }

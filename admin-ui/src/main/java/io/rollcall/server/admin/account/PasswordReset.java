@@ -44,7 +44,7 @@ public record PasswordReset(Path dataDir, Duration timeout, SecureRandom random)
 
     private void awaitOutcome(ResetRequest request) throws IOException, InterruptedException {
         for (long polls = timeout.dividedBy(POLL_INTERVAL); polls > 0 && request.isPending(); polls--) {
-            Thread.sleep(POLL_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL);
         }
         if (request.cancel()) {
             throw new IOException("the gateway did not respond within " + timeout.toSeconds() + " s. Check its log: it"

@@ -56,7 +56,7 @@ public record TokenOperations(ApiTokens tokens, SignIns signIns, AuditedActions 
     public Optional<Secret> renew(Context ctx, String name, RoleBindings access, Duration lifetime, String held)
             throws ChangeRefusedException {
         ApiToken token = forAutomation(ctx, name, access, lifetime);
-        ApiToken old = tokens.stored(any -> true).stream()
+        ApiToken old = tokens.stored(_ -> true).stream()
                 .filter(listed -> listed.key().equals(held))
                 .map(ApiTokens.Listed::token)
                 .findFirst()

@@ -29,7 +29,7 @@ public final class TokenOwners {
         Optional<RoleBindings> access = switch (owner.type()) {
             case GATEWAY -> own;
             case TEAM -> own.filter(roles -> roles.teams().containsKey(owner.version()));
-            case OIDC_USER -> own.filter(roles -> owner.version().equals(oidcVersion));
+            case OIDC_USER -> own.filter(_ -> owner.version().equals(oidcVersion));
             case ACCOUNT -> account(owner).map(Account::access).map(withoutDeletedTeams);
         };
         return access.map(stored::withAccess);

@@ -70,7 +70,7 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
 
     /** Returns what {@link #revoke} would do now. */
     public Outcome preview(Viewer viewer, ApiToken token, boolean keepsCredentials) {
-        Predicate<Creator> isToken = keepsCredentials ? creator -> false : sameToken(token);
+        Predicate<Creator> isToken = keepsCredentials ? _ -> false : sameToken(token);
         List<RemainingCredential> revoked = Stream.concat(
                         joinTokens(viewer, isToken).stream().map(CredentialSummaries::of),
                         operatorsAndReaders(viewer, isToken).stream()
@@ -121,7 +121,7 @@ public record TokenRevoker(ApiTokens tokens, Creations creations, OidcUsers oidc
         String reason = "the API token " + token.qualifiedName() + ", which created it, was revoked";
         List<RemainingCredential> revoked = new ArrayList<>();
         requireCaughtUp(viewer);
-        Predicate<Creator> isToken = keepsCredentials ? creator -> false : sameToken(token);
+        Predicate<Creator> isToken = keepsCredentials ? _ -> false : sameToken(token);
         for (JoinTokenRecord joinToken : joinTokens(viewer, isToken)) {
             followUp(ctx, actor, JoinTokenOperations.revoke(joinToken), reason);
             revoked.add(CredentialSummaries.of(joinToken));

@@ -86,8 +86,8 @@ public final class ApiTokenAuthenticator {
      * may have been removed at another gateway (I2).
      */
     public Optional<RoleBindings> accessOf(String secret) {
-        Optional<ApiToken> found = tokens.find(secret).filter(token -> !freshness.isBehind());
-        found.ifPresent(token -> tokens.recordUse(secret));
+        Optional<ApiToken> found = tokens.find(secret).filter(_ -> !freshness.isBehind());
+        found.ifPresent(_ -> tokens.recordUse(secret));
         return found.map(token -> facades.forRoles(token.access()).access());
     }
 

@@ -21,7 +21,7 @@ public record ConsoleOrigin(Optional<URI> external) {
     URI resolve(Context ctx, String path) {
         try {
             return new URI(external.map(URI::toString).orElseGet(() -> requested(ctx)) + path);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             throw new BadRequestResponse("The request's host name is invalid.");
         }
     }

@@ -71,6 +71,6 @@ final class OidcLimiter {
     }
 
     private Bucket bucket(String network) {
-        return networks.get(network, key -> TokenBuckets.of(20, 1, Duration.ofSeconds(1), ticker));
+        return networks.get(network, _ -> TokenBuckets.of(20, 1, Duration.ofSeconds(1), ticker));
     }
 }

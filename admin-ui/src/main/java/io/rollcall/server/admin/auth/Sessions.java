@@ -259,7 +259,7 @@ public final class Sessions implements SignIns {
     public Map<String, String> oidcUsers() {
         Map<String, String> users = new HashMap<>();
         sessions.matching(stored -> !stored.session().hasPassword() && isValid(stored))
-                .forEach((id, stored) ->
+                .forEach((_, stored) ->
                         users.put(stored.session().user(), stored.session().displayName()));
         return users;
     }

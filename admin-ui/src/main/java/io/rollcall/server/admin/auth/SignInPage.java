@@ -88,7 +88,7 @@ public record SignInPage(
             // holder could flood the shared queue. The check of such a password therefore waits in the queue for known
             // clients, in which each account has a limited number of places.
             account = accounts.verify(user, password, hasOneTimePassword || limiter.isKnown(client));
-        } catch (PasswordHasher.BusyException e) {
+        } catch (PasswordHasher.BusyException _) {
             if (!hasOneTimePassword) {
                 limiter.refund(client);
             }

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 public final class ConsoleChanges implements RegistryListener {
-    private volatile Consumer<String> listener = scope -> {};
+    private volatile Consumer<String> listener = _ -> {};
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {

@@ -70,9 +70,9 @@ public record RegistryActions(
                 throw ChangeRefusedException.withMessage(ChangeRefusedException.OUTCOME_UNKNOWN, TIMEOUT_MESSAGE);
             }
             throw new IllegalStateException(e.getCause());
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw ChangeRefusedException.withMessage(ChangeRefusedException.OUTCOME_UNKNOWN, TIMEOUT_MESSAGE);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw ChangeRefusedException.withMessage(
                     ChangeRefusedException.OUTCOME_UNKNOWN,
@@ -107,7 +107,7 @@ public record RegistryActions(
     private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {
         CallIdentity identity = new CallIdentity(null, "console/" + action.getUser(), action.getAddress(), "", "");
         Function<Command<?>, CompletableFuture<ActionOutcome>> submit =
-                command -> namespace.submit(identity, command).thenApply(done -> outcome(""));
+                command -> namespace.submit(identity, command).thenApply(_ -> outcome(""));
         return switch (action.getActionCase()) {
             case EVICT_NODE -> {
                 int node = action.getEvictNode().getNodeId();

@@ -88,7 +88,7 @@ public final class EventFacade {
                 .values()
                 .stream()
                 .map(same -> new RefusalCount(
-                        same.get(0).reason(), same.size(), same.get(0).remedy()))
+                        same.getFirst().reason(), same.size(), same.getFirst().remedy()))
                 .sorted(Comparator.comparingLong(RefusalCount::count).reversed())
                 .toList();
     }

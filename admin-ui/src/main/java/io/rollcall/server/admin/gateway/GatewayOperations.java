@@ -30,6 +30,6 @@ final class GatewayOperations {
                 new UserAction("dismiss-gateway", "gateway " + absent.id() + " at " + absent.nodeAddress()),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> new GatewayFacade(gateway).dismiss(absent.id()));
+                (gateway, _, _) -> new GatewayFacade(gateway).dismiss(absent.id()));
     }
 }

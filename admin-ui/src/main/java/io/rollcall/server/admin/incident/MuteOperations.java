@@ -30,7 +30,7 @@ final class MuteOperations {
                         new UserAction("unmute-cluster", name, name),
                         Role.OPERATOR,
                         name,
-                        (gateway, actor, reason) -> new IncidentFacade(gateway).unmute(actor, namespace))
+                        (gateway, actor, _) -> new IncidentFacade(gateway).unmute(actor, namespace))
                 .skippedIf(gateway -> gateway.summary(name)
                         .filter(cluster -> cluster.mute().isEmpty())
                         .map(_ -> new Done()));

@@ -45,7 +45,7 @@ public record MutePages(ActionPage page) {
         Operation<Mute> operation;
         try {
             operation = MuteOperations.mute(record(ctx), Durations.parse(duration));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             page.refuse(ctx, form, "Enter a duration from 1s to 7d, such as 30m or 2h.");
             return;
         }

@@ -108,7 +108,7 @@ public final class JoinTokenFacade {
     public Optional<JoinToken> kubernetesJoinToken(String namespace) {
         return managed(namespace)
                 .filter(managed -> managed.kubernetes() != null)
-                .flatMap(managed -> backend.tenants().enrollment().issuing())
+                .flatMap(_ -> backend.tenants().enrollment().issuing())
                 .map(issuing -> issuing.endpoint().joinToken(namespace, Optional.empty()));
     }
 

@@ -25,7 +25,7 @@ public final class JoinTokenOperations {
                 new UserAction("create-join-token", namespace, NodeAction.auditedNode(options.identity()), details),
                 Role.ADMINISTRATOR,
                 namespace,
-                (gateway, actor, reason) -> new JoinTokenFacade(gateway).create(actor, namespace, options));
+                (gateway, actor, _) -> new JoinTokenFacade(gateway).create(actor, namespace, options));
     }
 
     /**

@@ -93,7 +93,7 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
                 NamespaceKey.settingsOf(kind).stream()
                         .filter(key -> Viewer.isGlobalAdministrator(ctx) || key.isSettableBy(Setter.TEAM))
                         .toList(),
-                key -> true,
+                _ -> true,
                 NamespaceForm.toJson(NamespaceForm.submitted(ctx)),
                 namespaces.defaults(kind),
                 namespaces.derivedTimeouts(kind),
@@ -105,7 +105,7 @@ public record CreateNamespacePage(Pages pages, AuditedActions actions) {
         List<String> own = Viewer.of(ctx).access().teamsWith(Role.ADMINISTRATOR);
         String team = new Parameters(ctx).text("team");
         if (team.isEmpty()) {
-            return own.size() == 1 ? own.get(0) + "-" : "";
+            return own.size() == 1 ? own.getFirst() + "-" : "";
         }
         return team + "-";
     }

@@ -54,7 +54,7 @@ final class MetadataColumns {
         for (NodeDetails node : nodes) {
             node.metadata().forEach((key, value) -> {
                 if (!Adapters.isInternalKey(key, node.capabilities())) {
-                    values.computeIfAbsent(key, same -> HashMultiset.create()).add(value);
+                    values.computeIfAbsent(key, _ -> HashMultiset.create()).add(value);
                 }
             });
         }

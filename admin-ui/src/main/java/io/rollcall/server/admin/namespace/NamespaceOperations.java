@@ -45,7 +45,7 @@ final class NamespaceOperations {
             if (!isDryRun && planned.changes().isEmpty() && planned.needsWrite()) {
                 change.store(Viewer.actor(ctx), planned); // Only the record of the named keys differs.
             }
-        } catch (WriteConflictException e) {
+        } catch (WriteConflictException _) {
             throw new ConflictResponse(WriteConflictException.MESSAGE);
         } catch (IOException e) {
             throw new ServiceUnavailableResponse("Nothing was changed: the store cannot be used: " + e.getMessage());
@@ -55,9 +55,7 @@ final class NamespaceOperations {
         }
         UserAction action = action(change, planned.isNew(), planned.description());
         return actions.perform(
-                ctx,
-                change.permission().operation(action, (gateway, actor, _) -> change.store(actor, planned)),
-                reason);
+                ctx, change.permission().operation(action, (_, actor, _) -> change.store(actor, planned)), reason);
     }
 
     /** Checks the user's permission. See {@link NamespaceChange#hasNoEffect}. */
@@ -73,7 +71,7 @@ final class NamespaceOperations {
                 change.permission()
                         .operation(
                                 action(change, change.isCreation(), keys),
-                                (gateway, actor, _) -> change.apply(actor, Step.COMPARE)));
+                                (_, actor, _) -> change.apply(actor, Step.COMPARE)));
     }
 
     private static UserAction action(NamespaceChange change, boolean isNew, String details) {
@@ -90,7 +88,7 @@ final class NamespaceOperations {
                 new UserAction("rotate-ca", namespace, namespace + (immediately ? ", immediately" : "")),
                 Role.ADMINISTRATOR,
                 immediately ? NamespaceName.GATEWAY : namespace,
-                (gateway, actor, reason) -> new NamespaceFacade(gateway).rotateCa(actor, namespace, immediately));
+                (gateway, actor, _) -> new NamespaceFacade(gateway).rotateCa(actor, namespace, immediately));
     }
 
     /** See {@link NamespaceFacade#forceRotation}. */
@@ -99,7 +97,7 @@ final class NamespaceOperations {
                 new UserAction("rotate-ca", namespace, namespace + ", next step forced"),
                 Role.ADMINISTRATOR,
                 namespace,
-                (gateway, actor, reason) -> new NamespaceFacade(gateway).forceRotation(actor, namespace));
+                (gateway, actor, _) -> new NamespaceFacade(gateway).forceRotation(actor, namespace));
     }
 
     /** See {@link NamespaceFacade#resetBootstrap}. */
@@ -152,6 +150,6 @@ final class NamespaceOperations {
                 .permissionToDelete(namespace)
                 .operation(
                         new UserAction("delete-namespace", namespace, namespace + (force ? ", forced" : "")),
-                        (gateway, actor, reason) -> new NamespaceFacade(gateway).delete(actor, namespace, force));
+                        (gateway, actor, _) -> new NamespaceFacade(gateway).delete(actor, namespace, force));
     }
 }

@@ -73,6 +73,6 @@ final class NamespacePermission {
     }
 
     private Optional<Team> actingTeam() {
-        return Optional.ofNullable(delegation.team()).filter(team -> !access.allows(Role.ADMINISTRATOR, scope));
+        return Optional.ofNullable(delegation.team()).filter(_ -> !access.allows(Role.ADMINISTRATOR, scope));
     }
 }

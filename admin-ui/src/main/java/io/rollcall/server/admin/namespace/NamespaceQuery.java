@@ -20,7 +20,7 @@ public record NamespaceQuery(String text, Show show, NamespaceOrder order, int p
     /** A filter on the state of a namespace. */
     @SuppressWarnings("ImmutableEnumChecker") // The predicates are stateless.
     public enum Show {
-        ALL("All", namespace -> true),
+        ALL("All", _ -> true),
         ATTENTION("Needs attention", namespace -> !namespace.unmutedIssues().isEmpty()),
         MUTED("Muted", NamespaceSummary::areFaultsMuted),
         /** Namespaces that have nodes but no leader. This is normal for a gossip cluster. */

@@ -54,7 +54,7 @@ public enum NodeColumn {
     }
 
     private boolean differs(List<NodeRow> rows, Instant gatewayStart, Instant now) {
-        List<?> first = content(rows.get(0), gatewayStart, now);
+        List<?> first = content(rows.getFirst(), gatewayStart, now);
         return rows.stream().anyMatch(row -> !content(row, gatewayStart, now).equals(first));
     }
 

@@ -51,8 +51,8 @@ public record NodeExcerpt(
             if (nodes.size() < 2) {
                 return NONE;
             }
-            List<String> tags = new ArrayList<>(nodes.get(0).tags);
-            Map<String, String> metadata = new HashMap<>(nodes.get(0).metadata);
+            List<String> tags = new ArrayList<>(nodes.getFirst().tags);
+            Map<String, String> metadata = new HashMap<>(nodes.getFirst().metadata);
             for (Details node : nodes) {
                 tags.retainAll(node.tags);
                 metadata.entrySet().removeIf(entry -> !entry.getValue().equals(node.metadata.get(entry.getKey())));

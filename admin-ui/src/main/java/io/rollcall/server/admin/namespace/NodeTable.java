@@ -117,8 +117,8 @@ public record NodeTable(
     /** Returns the standard columns that are not shown, because all rows have the same value in them. */
     public List<NodeColumn> sharedColumns() {
         return Stream.of(NodeColumn.values())
-                .filter(column ->
-                        !columns.contains(column) && column.hasValue(rows.get(0).node()))
+                .filter(column -> !columns.contains(column)
+                        && column.hasValue(rows.getFirst().node()))
                 .toList();
     }
 

@@ -31,8 +31,8 @@ record RingPositions(int base, int count) {
         if (ids.isEmpty()) {
             return new RingPositions(0, 0);
         }
-        int first = ids.get(0);
-        long range = (long) ids.get(ids.size() - 1) - first + 1;
+        int first = ids.getFirst();
+        long range = (long) ids.getLast() - first + 1;
         if (range > 2L * ids.size() + STEP) {
             return new RingPositions(SPARSE, ids.size());
         }

@@ -3,7 +3,6 @@ package io.rollcall.server.admin.namespace;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.rollcall.protocol.NodeState;
@@ -92,8 +91,8 @@ public record Timeline(
             return Optional.empty();
         }
         List<Step> steps = steps(history, charts.gatewayHistory().interval(), summary.cluster(), now);
-        Instant recordedSince = steps.get(0).from();
-        Instant end = steps.get(steps.size() - 1).until();
+        Instant recordedSince = steps.getFirst().from();
+        Instant end = steps.getLast().until();
         // A short run may fall between two samples.
         Optional<Instant> start = Streams.concat(
                         steps.stream().filter(step -> !step.isEmpty()).map(Step::from),
@@ -146,7 +145,7 @@ public record Timeline(
     }
 
     private static List<Band> runBands(List<Run> runs, TimeAxis axis) {
-        return Lists.reverse(runs).stream()
+        return runs.reversed().stream()
                 .map(run -> {
                     String outcome = Parameters.enumValue(run.outcome());
                     String name = Objects.requireNonNullElse(run.name(), "epoch " + run.epoch());

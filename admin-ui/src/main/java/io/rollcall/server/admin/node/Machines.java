@@ -87,9 +87,9 @@ public final class Machines {
                 .map(group -> machine(facade, group.getKey().name(), group.getValue()))
                 .filter(machine -> machine.matches(wanted))
                 .sorted(Comparator.comparing((Machine machine) -> !machine.isExactly(wanted))
-                        .thenComparing(machine -> machine.nodes().get(0).health(), NodeOrder.WORST_FIRST)
+                        .thenComparing(machine -> machine.nodes().getFirst().health(), NodeOrder.WORST_FIRST)
                         .thenComparing(Machine::name, NaturalOrder::compare)
-                        .thenComparing(machine -> machine.nodes().get(0), NODE_ORDER))
+                        .thenComparing(machine -> machine.nodes().getFirst(), NODE_ORDER))
                 .toList();
     }
 
@@ -112,14 +112,14 @@ public final class Machines {
                     .map(EnrolledIdentity.Pod::uid)
                     .orElseGet(() -> Host.isLoopback(name) ? cluster.name() : "");
             if (!name.isEmpty()) {
-                groups.computeIfAbsent(new Key(teamId, lowerCase(name), qualifier), key -> new ArrayList<>())
+                groups.computeIfAbsent(new Key(teamId, lowerCase(name), qualifier), _ -> new ArrayList<>())
                         .add(node);
             }
         });
     }
 
     private static Machine machine(AdminFacade facade, String name, List<Node> nodes) {
-        Optional<String> team = facade.teamOf(nodes.get(0).cluster().name())
+        Optional<String> team = facade.teamOf(nodes.getFirst().cluster().name())
                 .filter(owner -> facade.access().allowsInTeam(Role.VIEWER, owner.id()))
                 .map(Team::name);
         return new Machine(name, team, nodes.stream().sorted(NODE_ORDER).toList());

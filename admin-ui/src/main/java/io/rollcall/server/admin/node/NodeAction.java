@@ -85,7 +85,7 @@ public enum NodeAction {
     }
 
     private static Effect<Optional<String>> eviction(String namespace, NodeRow row) {
-        return (gateway, actor, reason) -> {
+        return (gateway, actor, _) -> {
             new NodeFacade(gateway)
                     .evictNode(actor, namespace, row.identity().nodeId().orElseThrow());
             return Optional.empty();
@@ -97,7 +97,7 @@ public enum NodeAction {
      * that registers between them is disconnected as soon as its key is deleted.
      */
     private static Effect<Optional<String>> removal(String namespace, NodeRow row) {
-        return (gateway, actor, reason) -> {
+        return (gateway, actor, _) -> {
             OptionalInt node = row.identity().nodeId();
             if (node.isPresent()) {
                 new NodeFacade(gateway).removeStoppedNode(actor, namespace, node.getAsInt());

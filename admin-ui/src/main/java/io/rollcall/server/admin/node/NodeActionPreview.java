@@ -70,7 +70,7 @@ final class NodeActionPreview {
             case REMOVE -> describeRemoval(usableTokens);
         }
         String verb = Formats.capitalized(action.name());
-        String subject = rows.size() == 1 ? rows.get(0).label() : rows.size() + " nodes";
+        String subject = rows.size() == 1 ? rows.getFirst().label() : rows.size() + " nodes";
         String question = verb + " " + subject + " of " + namespace.name() + "?";
         return new ActionForm(question, consequences, verb, "/namespaces/" + namespace.name()).withVersion(version());
     }

@@ -148,7 +148,7 @@ public record NodeModel(
                 .toList();
         return hosts.isEmpty() || hosts.contains(details.node().details().sourceAddress())
                 ? Optional.empty()
-                : Optional.of(hosts.get(hosts.size() - 1));
+                : Optional.of(hosts.getLast());
     }
 
     /**

@@ -71,7 +71,7 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
         }
         Diagnosis diagnosis = new NodeFacade(facade).diagnosis(namespace, id);
         // The page says each thing once. An issue reports missing heartbeats, and the problem explains a refusal.
-        Optional<Problem> problem = diagnosis.problem().filter(it -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT);
+        Optional<Problem> problem = diagnosis.problem().filter(_ -> diagnosis.stage() != Diagnosis.Stage.HEARTBEAT);
         NodeModel model = new NodeModel(
                 namespace,
                 viewer.summary(namespace),

@@ -54,7 +54,7 @@ public record TargetQuery(Set<String> capabilities, String portName, int port) {
         if (ports.isEmpty()) {
             return new TargetQuery(Set.copyOf(capabilities), "", 0);
         }
-        String port = ports.get(0);
+        String port = ports.getFirst();
         boolean isNumber = NUMBER.matcher(port).matches();
         OptionalInt portNumber = HostPort.parsePort(port);
         if (ports.size() > 1 || port.isEmpty() || (isNumber && portNumber.isEmpty())) {

@@ -38,7 +38,7 @@ public record Alerts(Instant now, List<IssueRow> rows, int total, List<Namespace
         for (NamespaceSummary namespace : namespaces) {
             for (Issue issue : namespace.unmutedIssues()) {
                 if (issue.nodes().isEmpty()) {
-                    shared.computeIfAbsent(issue, first -> new ArrayList<>()).add(namespace);
+                    shared.computeIfAbsent(issue, _ -> new ArrayList<>()).add(namespace);
                 } else if (!machines.offer(facade, namespace, issue)) {
                     rows.add(new IssueRow(issue, List.of(namespace)));
                 }

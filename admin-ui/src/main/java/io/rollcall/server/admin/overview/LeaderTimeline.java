@@ -28,7 +28,7 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
     /** One namespace's row of the timeline, with its periods of leadership ordered oldest first. */
     public record Row(String namespace, List<Band> bands) {
         private boolean isLeaderless() {
-            return bands.get(bands.size() - 1).kind().equals("none");
+            return bands.getLast().kind().equals("none");
         }
 
         /** Returns a text description of this row for screen readers. */
@@ -45,7 +45,7 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
             }
         });
         Instant earliest = withLeaders.values().stream()
-                .map(spans -> spans.get(0).since())
+                .map(spans -> spans.getFirst().since())
                 .min(naturalOrder())
                 .orElse(now);
         TimeAxis axis = TimeAxis.covering(earliest, now);

@@ -79,7 +79,7 @@ final class SilentMachines {
             machineOf(facade, namespace, node)
                     .ifPresent(name -> byMachine
                             .computeIfAbsent(
-                                    new MachineKey(team, name.toLowerCase(Locale.ROOT)), key -> new ArrayList<>())
+                                    new MachineKey(team, name.toLowerCase(Locale.ROOT)), _ -> new ArrayList<>())
                             .add(new SilentNode(cluster, node, name)));
         }
         return true;
@@ -115,7 +115,7 @@ final class SilentMachines {
             if (deservesRow(nodes)) {
                 rows.add(rowOf(nodes));
                 nodes.forEach(node -> explained
-                        .computeIfAbsent(node.namespace(), key -> new ArrayList<>())
+                        .computeIfAbsent(node.namespace(), _ -> new ArrayList<>())
                         .add(node.health()));
             }
         }
@@ -133,7 +133,7 @@ final class SilentMachines {
 
     /** A cluster that has lost several machines keeps its single row, unless those machines affect other clusters. */
     private static boolean deservesRow(List<SilentNode> nodes) {
-        SilentNode first = nodes.get(0);
+        SilentNode first = nodes.getFirst();
         return nodes.stream().anyMatch(node -> !node.namespace().equals(first.namespace()))
                 || (nodes.size() > 1 && nodes.size() == first.cluster().silent().size());
     }
@@ -145,11 +145,11 @@ final class SilentMachines {
                 .sorted(Comparator.comparing(NamespaceSummary::health))
                 .toList();
         SilentNode first = nodes.stream()
-                .filter(node -> node.namespace().equals(affected.get(0).name()))
+                .filter(node -> node.namespace().equals(affected.getFirst().name()))
                 .findFirst()
                 .orElseThrow();
         Issue issue = new Issue(
-                affected.get(0).health() == Health.DOWN ? Severity.PROBLEM : Severity.WARNING,
+                affected.getFirst().health() == Health.DOWN ? Severity.PROBLEM : Severity.WARNING,
                 CAUSE,
                 Formats.number(nodes.size()) + " nodes on this machine stopped sending heartbeats",
                 Collections.min(

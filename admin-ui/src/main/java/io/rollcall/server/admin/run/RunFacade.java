@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.run;
 
-import com.google.common.collect.Lists;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -19,6 +18,9 @@ public final class RunFacade {
 
     /** Returns a namespace's latest runs, newest first. The list is empty if the namespace does not exist. */
     public List<Run> of(String namespace) {
-        return Lists.reverse(access.visible(namespace).map(backend.runs()::of).orElse(List.of()));
+        return access.visible(namespace)
+                .map(backend.runs()::of)
+                .orElse(List.of())
+                .reversed();
     }
 }

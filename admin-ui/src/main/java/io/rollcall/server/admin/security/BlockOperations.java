@@ -40,7 +40,7 @@ final class BlockOperations {
                 action("unblock-certificate", block.certificate()),
                 Role.ADMINISTRATOR,
                 block.certificate().namespace(),
-                (gateway, actor, reason) -> new SecurityFacade(gateway).unblock(actor, block));
+                (gateway, actor, _) -> new SecurityFacade(gateway).unblock(actor, block));
     }
 
     private static UserAction action(String name, MemberCertificate certificate) {

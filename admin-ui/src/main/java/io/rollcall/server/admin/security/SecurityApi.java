@@ -30,7 +30,7 @@ public record SecurityApi(AuditedActions actions) {
                 "/api/v1/certificates/block",
                 CertificateRequest.class,
                 CertificateRequest::reason,
-                (ctx, request) -> BlockOperations.block(certificate(request)));
+                (_, request) -> BlockOperations.block(certificate(request)));
         changes.post(
                 "/api/v1/certificates/unblock",
                 CertificateRequest.class,

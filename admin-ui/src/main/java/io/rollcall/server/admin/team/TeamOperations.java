@@ -28,7 +28,7 @@ public record TeamOperations(RoleHolders roleHolders) {
                         name + ": max-namespaces " + maxNamespaces + (adopt ? ", adopting " + name + "-*" : "")),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> new TeamFacade(gateway).create(actor, name, maxNamespaces, adopt));
+                (gateway, actor, _) -> new TeamFacade(gateway).create(actor, name, maxNamespaces, adopt));
     }
 
     public Operation<Done> configure(Team seen, int maxNamespaces) {
@@ -37,8 +37,7 @@ public record TeamOperations(RoleHolders roleHolders) {
                                 + seen.maxNamespaces() + ")"),
                         Role.ADMINISTRATOR,
                         NamespaceName.GATEWAY,
-                        (gateway, actor, reason) ->
-                                new TeamFacade(gateway).setMaxNamespaces(actor, seen, maxNamespaces))
+                        (gateway, actor, _) -> new TeamFacade(gateway).setMaxNamespaces(actor, seen, maxNamespaces))
                 .skippedIf(gateway -> gateway.teams().stream()
                         .filter(team -> team.id().equals(seen.id()) && team.maxNamespaces() == maxNamespaces)
                         .findAny()
@@ -50,6 +49,6 @@ public record TeamOperations(RoleHolders roleHolders) {
                 AccountChange.DELETE_TEAM.action(seen.name()),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> new TeamFacade(gateway).delete(actor, seen, roleHolders));
+                (gateway, actor, _) -> new TeamFacade(gateway).delete(actor, seen, roleHolders));
     }
 }

@@ -49,7 +49,7 @@ public final class TrustFacade {
                         .sorted(Comparator.comparing(CertificateInfo::notAfter))
                         .toList(),
                 Optional.of(new TrustReport.Crl(crls.size(), crls.nextUpdate()))
-                        .filter(crl -> stored.files().containsKey(ExternalTrust.CRL)),
+                        .filter(_ -> stored.files().containsKey(ExternalTrust.CRL)),
                 policies.usableKeyCount(policy.namespace()),
                 Optional.ofNullable(stored.options().get(ExternalTrust.JWKS))
                         .map(url -> URI.create(url).getHost()),

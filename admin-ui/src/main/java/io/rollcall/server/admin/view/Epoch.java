@@ -29,10 +29,10 @@ public record Epoch(long number, Optional<String> run, Optional<Instant> start) 
         events.forEach(sorted::add);
         List<List<GatewayEvent>> groups = new ArrayList<>();
         for (GatewayEvent event : sorted) {
-            if (groups.isEmpty() || !continues(groups.get(groups.size() - 1), event)) {
+            if (groups.isEmpty() || !continues(groups.getLast(), event)) {
                 groups.add(new ArrayList<>());
             }
-            groups.get(groups.size() - 1).add(event);
+            groups.getLast().add(event);
         }
         Map<EventId, Epoch> epochs = new HashMap<>();
         groups.forEach(group -> of(group).ifPresent(epoch -> group.forEach(event -> epochs.put(event.id(), epoch))));
@@ -41,7 +41,7 @@ public record Epoch(long number, Optional<String> run, Optional<Instant> start) 
 
     /** An epoch starts only once. A second start with the same number belongs to a later namespace of the same name. */
     private static boolean continues(List<GatewayEvent> group, GatewayEvent next) {
-        GatewayEvent first = group.get(0);
+        GatewayEvent first = group.getFirst();
         if (!first.namespace().equals(next.namespace())) {
             return false;
         }
@@ -56,7 +56,7 @@ public record Epoch(long number, Optional<String> run, Optional<Instant> start) 
                 .findFirst();
         Optional<Instant> start =
                 group.stream().filter(Epoch::isStart).map(GatewayEvent::time).findFirst();
-        return group.get(0).epoch().map(mark -> new Epoch(mark.number(), run, start));
+        return group.getFirst().epoch().map(mark -> new Epoch(mark.number(), run, start));
     }
 
     private static boolean isStart(GatewayEvent event) {

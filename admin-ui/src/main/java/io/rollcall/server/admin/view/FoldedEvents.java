@@ -52,11 +52,11 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
         }
 
         public GatewayEvent newest() {
-            return events.get(0);
+            return events.getFirst();
         }
 
         public GatewayEvent oldest() {
-            return events.get(events.size() - 1);
+            return events.getLast();
         }
     }
 
@@ -81,9 +81,7 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
             List<?> key = key(event, Optional.ofNullable(epochs.get(event.id())));
             List<GatewayEvent> row = oldestRows.get(key);
             if (row == null
-                    || event.time()
-                            .plus(MAX_PAUSE)
-                            .isBefore(row.get(row.size() - 1).time())) {
+                    || event.time().plus(MAX_PAUSE).isBefore(row.getLast().time())) {
                 if (rows.size() == query.limit()) {
                     hasOlder = true;
                     break;
@@ -97,7 +95,7 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
         }
         List<Row> folded = rows.stream()
                 .map(events -> new Row(
-                        events, Optional.ofNullable(epochs.get(events.get(0).id()))))
+                        events, Optional.ofNullable(epochs.get(events.getFirst().id()))))
                 .toList();
         return new FoldedEvents(folded, hasOlder ? last : Optional.empty(), page.since());
     }

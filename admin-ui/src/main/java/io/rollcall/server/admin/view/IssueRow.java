@@ -38,9 +38,9 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces, Optional<
     public String id() {
         String scope = namespaces.isEmpty()
                 ? Integer.toHexString(issue.summary().hashCode())
-                : namespaces.get(0).name();
+                : namespaces.getFirst().name();
         return "issue-" + scope + "-" + issue.cause()
-                + (issue.nodes().isEmpty() ? "" : "-" + issue.nodes().get(0));
+                + (issue.nodes().isEmpty() ? "" : "-" + issue.nodes().getFirst());
     }
 
     public Action action() {
@@ -49,7 +49,7 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces, Optional<
                     "View the machine", "/search?machine=" + URLEncoder.encode(machine.get(), StandardCharsets.UTF_8));
         }
         String scope =
-                namespaces.size() == 1 ? "/namespaces/" + namespaces.get(0).name() : "";
+                namespaces.size() == 1 ? "/namespaces/" + namespaces.getFirst().name() : "";
         Action events = new Action("View the events", scope + "/events");
         return switch (issue.cause()) {
             case "cluster_reset" -> events;
@@ -66,8 +66,8 @@ public record IssueRow(Issue issue, List<NamespaceSummary> namespaces, Optional<
                 issue.nodes().isEmpty()
                         ? events
                         : new Action(
-                                "View node " + issue.nodes().get(0),
-                                scope + "/nodes/" + issue.nodes().get(0));
+                                "View node " + issue.nodes().getFirst(),
+                                scope + "/nodes/" + issue.nodes().getFirst());
         };
     }
 }

@@ -1,7 +1,6 @@
 package io.rollcall.server.admin.viewer;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.CallerNames;
@@ -90,7 +89,7 @@ public record RoleBindings(
         return new RoleBindings(
                 null,
                 new TreeMap<>(),
-                new TreeMap<>(namespaces.stream().distinct().collect(Collectors.toMap(name -> name, name -> role))));
+                new TreeMap<>(namespaces.stream().distinct().collect(Collectors.toMap(name -> name, _ -> role))));
     }
 
     /** Creates an instance that grants the given role in a team, and in its current and future namespaces. */
@@ -268,7 +267,7 @@ public record RoleBindings(
         if (everywhere != null) {
             text.add(everywhere.label() + " of all namespaces");
         }
-        for (Role role : Lists.reverse(List.of(Role.values()))) {
+        for (Role role : List.of(Role.values()).reversed()) {
             String names = Stream.concat(
                             teamsWith(role).stream().map(name -> "team " + name), namespacesWith(role).stream())
                     .collect(Collectors.joining(", "));

@@ -69,7 +69,7 @@ public final class AuditedActions {
     public AuditedActions(ConsoleAudit audit, Ticker ticker) {
         this.audit = audit;
         this.counts =
-                Caffeine.newBuilder().ticker(ticker).expireAfterWrite(WINDOW).build(key -> new AtomicLong());
+                Caffeine.newBuilder().ticker(ticker).expireAfterWrite(WINDOW).build(_ -> new AtomicLong());
     }
 
     /**
@@ -258,10 +258,10 @@ public final class AuditedActions {
                 withFields(log.atInfo(), recorded)
                         .log("User {} performed {}{}", sender.user(), recorded.name(), details);
                 return result;
-            } catch (WriteConflictException e) {
+            } catch (WriteConflictException _) {
                 running.failed(FailureCause.REFUSED, WriteConflictException.MESSAGE);
                 throw new ConflictResponse(WriteConflictException.MESSAGE);
-            } catch (StoreFullException e) {
+            } catch (StoreFullException _) {
                 running.failed(FailureCause.REFUSED, STORE_FULL);
                 throw new ServiceUnavailableResponse(STORE_FULL);
             } catch (IOException e) {

@@ -72,7 +72,7 @@ public final class Pages {
      * only the sections that have changed.
      */
     public void renderLive(Context ctx, Supplier<View> view) {
-        renderLive(ctx, view, output -> {});
+        renderLive(ctx, view, _ -> {});
     }
 
     /**

@@ -101,7 +101,7 @@ public record Parameters(Context request) {
         }
         try {
             return Optional.of(TIME.parse(value, Instant::from));
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw invalid(name, value, "a time such as 2026-11-23T14:02:00Z, with %2B in place of a plus sign");
         }
     }

@@ -112,7 +112,7 @@ final class RefreshHandler {
         RenderKey renderKey = key(ctx);
         String shown = ctx.header(SHOWN_PARTS_HEADER);
         Set<String> hashes = shown == null ? Set.of() : Set.copyOf(List.of(shown.split(" ")));
-        List<RenderedPart> changed = rendered.get(renderKey, key -> view.get()).without(hashes);
+        List<RenderedPart> changed = rendered.get(renderKey, _ -> view.get()).without(hashes);
         ctx.contentType(ContentType.TEXT_HTML);
         String accepted = ctx.header(Header.ACCEPT_ENCODING);
         if (accepted != null && accepted.contains("gzip")) {
@@ -120,7 +120,7 @@ final class RefreshHandler {
                     renderKey, changed.stream().map(RenderedPart::hash).toList());
             // Setting this header stops Javalin from compressing the body again.
             ctx.header(Header.CONTENT_ENCODING, "gzip");
-            ctx.result(compressed.get(responseKey, key -> gzip(RenderedPart.replacements(changed))));
+            ctx.result(compressed.get(responseKey, _ -> gzip(RenderedPart.replacements(changed))));
         } else {
             ctx.result(RenderedPart.replacements(changed));
         }

@@ -29,7 +29,7 @@ record RenderedView(
      */
     Content content(Content privateSection) {
         return output -> {
-            parts.get(0).content().writeTo(output);
+            parts.getFirst().content().writeTo(output);
             privateSection.writeTo(output);
             parts.stream().skip(1).forEach(part -> part.content().writeTo(output));
         };

@@ -19,7 +19,7 @@ class OidcLimiterTest {
 
     @Test
     void oneNetwork_cannotExhaustTheSharedLimit() {
-        assertThat(IntStream.range(0, 1000).filter(i -> limiter.tryAcquire("attacker")))
+        assertThat(IntStream.range(0, 1000).filter(_ -> limiter.tryAcquire("attacker")))
                 .hasSize(20);
         assertThat(limiter.tryAcquire("office")).isTrue();
     }

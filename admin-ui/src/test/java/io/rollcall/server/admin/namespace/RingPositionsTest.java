@@ -31,7 +31,7 @@ class RingPositionsTest {
         assertThat(RingPositions.of(small).of(small.get(2), 2)).isEqualTo(3);
 
         List<Integer> large = nodes(IntStream.range(0, 32).toArray());
-        assertThat(RingPositions.of(large).of(large.get(0), 0)).isZero();
+        assertThat(RingPositions.of(large).of(large.getFirst(), 0)).isZero();
         assertThat(RingPositions.of(large).count()).isEqualTo(32);
     }
 

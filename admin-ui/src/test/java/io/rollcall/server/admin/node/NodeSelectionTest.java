@@ -67,7 +67,7 @@ class NodeSelectionTest {
         NodeSelection last = NodeSelection.of(many, DEFAULT_QUERY.onPage(9));
         assertThat(last.query().page()).isEqualTo(3);
         assertThat(last.rows()).hasSize(50);
-        assertThat(last.rows().get(0).identity()).hasToString("node/201");
+        assertThat(last.rows().getFirst().identity()).hasToString("node/201");
         assertThat(NodeSelection.of(List.of(), DEFAULT_QUERY.onPage(9)).rows()).isEmpty();
     }
 

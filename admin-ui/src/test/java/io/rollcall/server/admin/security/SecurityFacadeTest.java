@@ -71,7 +71,7 @@ class SecurityFacadeTest {
 
     private SecurityFacade facade(CertificateBlocklist blocklist) throws IOException {
         Clock clock = Clock.systemUTC();
-        Namespaces namespaces = new Namespaces(store, (record, before, after) -> {}, quotas.budget(), clock);
+        Namespaces namespaces = new Namespaces(store, (_, _, _) -> {}, quotas.budget(), clock);
         ManagedNamespaces managed =
                 new ManagedNamespaces(namespaces, Optional.empty(), () -> "", new SecureRandom(), clock);
         EnrollmentState state = new EnrollmentState(managed, null, null, null, null);
@@ -105,7 +105,7 @@ class SecurityFacadeTest {
         });
         assertRefused("the certificate was already blocked by ana", () -> admission.block(ANA, CERTIFICATE, "again"));
 
-        CertificateBlock block = admission.blocks().get(0);
+        CertificateBlock block = admission.blocks().getFirst();
         admission.unblock(ANA, block);
         assertThat(notifications).last().isEqualTo("alpha false");
         restart();
@@ -162,7 +162,7 @@ class SecurityFacadeTest {
         admission.block(ANA, CERTIFICATE, "stolen");
         assertConflict(() -> stale.block(ANA, CERTIFICATE, "lost"));
 
-        CertificateBlock first = admission.blocks().get(0);
+        CertificateBlock first = admission.blocks().getFirst();
         admission.unblock(ANA, first);
         admission.block(ANA, CERTIFICATE, "stolen again");
         assertConflict(() -> stale.unblock(ANA, first));

@@ -113,7 +113,7 @@ class FoldedEventsTest {
             pages.add(fold(query.olderThan(pages.get(i).next().orElseThrow())));
         }
 
-        assertThat(pages.get(0).rows().get(0).events()).hasSize(10);
+        assertThat(pages.getFirst().rows().getFirst().events()).hasSize(10);
         assertThat(pages).allMatch(page -> page.rows().size() <= 2);
         assertThat(pages.stream().flatMap(page -> page.rows().stream()).flatMap(row -> row.events().stream()))
                 .containsExactlyInAnyOrderElementsOf(events);
@@ -132,7 +132,7 @@ class FoldedEventsTest {
         add(8, "muted");
 
         assertThat(fold(EventQuery.newest(9)).byEpoch())
-                .map(rows -> rows.get(0)
+                .map(rows -> rows.getFirst()
                                 .epoch()
                                 .map(epoch -> epoch.number() + " " + epoch.run().orElseThrow() + " "
                                         + epoch.start().orElseThrow().getEpochSecond())

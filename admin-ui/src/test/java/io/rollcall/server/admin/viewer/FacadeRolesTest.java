@@ -91,8 +91,8 @@ class FacadeRolesTest {
     private final AdminFacade.Factory facades;
 
     FacadeRolesTest() throws IOException {
-        Namespaces none = new Namespaces(
-                new FakeRecordStore(), (record, before, after) -> {}, TestQuotas.unlimitedBudget(), Clock.systemUTC());
+        Namespaces none =
+                new Namespaces(new FakeRecordStore(), (_, _, _) -> {}, TestQuotas.unlimitedBudget(), Clock.systemUTC());
         facades = AdminFacade.Factory.of(TestBackend.of(
                 new EnrollmentState(new ManagedNamespaces(none, null, null, null, null), null, null, null, null)));
     }

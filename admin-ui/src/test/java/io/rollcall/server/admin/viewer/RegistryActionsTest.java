@@ -141,7 +141,7 @@ class RegistryActionsTest {
         assertThat(removal.get().getRefusal()).isEmpty();
         assertThatThrownBy(late::get).hasMessageContaining("certificate is no longer accepted");
         assertThat(state().node(NodeId.of(3))).isEmpty();
-        assertThat(state().endedSessions().byNode().get(NodeId.of(3)).get(0).expiredMember())
+        assertThat(state().endedSessions().byNode().get(NodeId.of(3)).getFirst().expiredMember())
                 .as("B4: the node may still be running")
                 .isNotNull();
     }
@@ -168,7 +168,7 @@ class RegistryActionsTest {
     }
 
     private CompletableFuture<ActionOutcome> forwardRevocation(int node) {
-        return actions.forwarded((user, namespace) -> true)
+        return actions.forwarded((_, _) -> true)
                 .act(AdministratorAction.newBuilder()
                         .setNamespace("alpha")
                         .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node))

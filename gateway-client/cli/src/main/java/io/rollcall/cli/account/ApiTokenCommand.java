@@ -179,7 +179,7 @@ public final class ApiTokenCommand {
                 } finally {
                     Files.deleteIfExists(unfinished);
                 }
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": no such directory");
             } catch (IOException e) {
                 throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": " + FileErrors.reason(e));

@@ -263,7 +263,7 @@ public final class AdminClient implements AutoCloseable {
     private void await(Duration delay) {
         try {
             pause.await(delay);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw noResponse(false, "interrupted");
         }
@@ -324,7 +324,7 @@ public final class AdminClient implements AutoCloseable {
         JsonNode body;
         try {
             body = Json.parse(response.body());
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw notTheApi(status, isChange);
         }
         if (status / 100 == 2 && body.isObject()) {
@@ -421,7 +421,7 @@ public final class AdminClient implements AutoCloseable {
         return causes(failure)
                 .map(Throwable::getMessage)
                 .filter(Objects::nonNull)
-                .reduce((outer, inner) -> inner)
+                .reduce((_, inner) -> inner)
                 .orElse("");
     }
 

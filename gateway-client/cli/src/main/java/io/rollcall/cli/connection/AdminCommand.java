@@ -73,8 +73,7 @@ public abstract class AdminCommand implements Callable<Integer> {
     }
 
     protected final AdminClient connect(AdminFile file) {
-        return new AdminClient(
-                file, timeout.forAdminApi(), delay -> Thread.sleep(delay.toMillis()), System::nanoTime, output);
+        return new AdminClient(file, timeout.forAdminApi(), delay -> Thread.sleep(delay), System::nanoTime, output);
     }
 
     /**

@@ -69,9 +69,9 @@ public record AdminFile(
             }
             try (InputStream in = RootGuard.open(path)) {
                 return parse(path, LIMIT.read(in));
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 // Try the next path.
-            } catch (AccessDeniedException e) {
+            } catch (AccessDeniedException _) {
                 throw invalid(
                         path,
                         "permission denied; run the command as the file's owner, or pass another file with --admin");
@@ -127,7 +127,7 @@ public record AdminFile(
                 throw invalid;
             }
             return origin;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             throw invalid;
         }
     }

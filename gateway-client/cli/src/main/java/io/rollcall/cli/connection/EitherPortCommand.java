@@ -111,8 +111,8 @@ public abstract class EitherPortCommand extends AdminCommand {
     protected final ClusterView snapshot(GatewayClient client) throws InterruptedException {
         ClusterWatch watch = client.watch();
         try (watch) {
-            return watch.awaitView(view -> true, gateway.timeout());
-        } catch (TimeoutException e) {
+            return watch.awaitView(_ -> true, gateway.timeout());
+        } catch (TimeoutException _) {
             throw watch.outage()
                     .orElseThrow(() -> new AdminException(
                             ExitCode.UNREACHABLE, "the gateway did not send the nodes within --timeout"));

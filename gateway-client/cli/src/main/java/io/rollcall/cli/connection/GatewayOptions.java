@@ -138,7 +138,7 @@ public final class GatewayOptions {
     public Optional<JoinToken> useJoinToken(EnrollmentOptions options) {
         Optional<JoinToken> token = readJoinToken()
                 .flatMap(text -> InputText.variable("ROLLCALL_JOIN_TOKEN", text))
-                .filter(text -> certificate == null)
+                .filter(_ -> certificate == null)
                 .map(text -> Enrollment.parse(text, Optional.empty()));
         if (token.isPresent() && credentials == null) {
             credentials = DefaultDirectories.choose(token.get(), options, System::getenv);

@@ -131,7 +131,7 @@ final class Diagnostics implements AutoCloseable {
             certificate = chain.stream()
                     .filter(it -> it.getBasicConstraints() < 0)
                     .findFirst()
-                    .orElse(chain.get(0));
+                    .orElse(chain.getFirst());
         } catch (PemException e) {
             return Finding.failure("certificate", file + " " + e.getMessage());
         } catch (IOException e) {
@@ -178,7 +178,7 @@ final class Diagnostics implements AutoCloseable {
         try {
             String[] parts = token.split("\\.", -1);
             claims = Json.parse(Base64.getUrlDecoder().decode(parts[1]));
-        } catch (IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+        } catch (IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException _) {
             return Finding.failure("token", file + " does not contain a JWT (expected: three parts separated by dots)");
         }
         Instant expiresAt = Instant.ofEpochSecond(claims.path("exp").asLong());
@@ -198,7 +198,7 @@ final class Diagnostics implements AutoCloseable {
                     .map(InetAddress::getHostAddress)
                     .collect(Collectors.joining(", "));
             return Finding.ok("DNS", target.host() + " resolves to " + addresses);
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Finding.failure(
                     "DNS", target.host() + " cannot be resolved; check the host name and this machine's DNS settings");
         }

@@ -140,7 +140,7 @@ final class PeerCheck {
         InetAddress[] addresses;
         try {
             addresses = InetAddress.getAllByName(peer.host());
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Optional.of("the host cannot be resolved");
         }
         String fault = "";

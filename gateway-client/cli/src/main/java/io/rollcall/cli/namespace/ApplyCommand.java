@@ -72,7 +72,7 @@ final class ApplyCommand extends AdminCommand {
         TrustWatch watch = new TrustWatch((name, request) -> apply(this::client, name, request), this::invalid);
         while (true) {
             watch.poll(file);
-            Thread.sleep(TrustWatch.POLL_PERIOD.toMillis());
+            Thread.sleep(TrustWatch.POLL_PERIOD);
         }
     }
 

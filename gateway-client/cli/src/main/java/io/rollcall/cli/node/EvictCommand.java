@@ -56,7 +56,7 @@ final class EvictCommand extends EitherPortCommand {
      */
     @Override
     protected Optional<String> namespace() {
-        String first = arguments.get(0);
+        String first = arguments.getFirst();
         if (!NODE.matcher(first).matches()) {
             return Optional.of(first);
         }
@@ -89,7 +89,7 @@ final class EvictCommand extends EitherPortCommand {
         stats(client);
         ClusterView view = snapshot(client);
         List<Node> nodes = select(client, view);
-        String subject = nodes.size() == 1 ? "node/" + nodes.get(0).id() : nodes.size() + " nodes";
+        String subject = nodes.size() == 1 ? "node/" + nodes.getFirst().id() : nodes.size() + " nodes";
         change.confirmation.require(
                 output, "Evict " + subject + " of " + client.namespace() + "?", consequences(nodes, view));
         if (change.confirmation.isInteractive()

@@ -186,7 +186,7 @@ public final class EnrollCommand implements Callable<Integer>, RenewalListener {
                     throw e;
                 }
                 printFailure("waiting", "cannot enroll yet, retrying in " + Durations.describe(WAIT_PAUSE), e);
-                Thread.sleep(WAIT_PAUSE.toMillis());
+                Thread.sleep(WAIT_PAUSE);
             }
         }
     }

@@ -227,7 +227,7 @@ public final class RunCommand extends GatewayCommand {
                 }
                 log("waiting to enroll: " + e.getMessage());
                 manager.reportStarted();
-                Thread.sleep(retryDelay.toMillis());
+                Thread.sleep(retryDelay);
             }
         }
     }

@@ -133,7 +133,7 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
         new Thread(task, "status").start();
         try {
             return task.get(wait.plus(LAST_REQUEST_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw new AdminException(
                     ExitCode.UNREACHABLE,
                     "the gateway did not respond before --wait ended; check that it is running and reachable");

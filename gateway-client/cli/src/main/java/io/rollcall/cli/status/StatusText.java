@@ -99,7 +99,8 @@ record StatusText(Output output) {
             summary.add("throwaway");
         }
         if (!issues.isEmpty()) {
-            summary.add(issues.get(0).summary() + (issues.size() > 1 ? " (and " + (issues.size() - 1) + " more)" : ""));
+            summary.add(
+                    issues.getFirst().summary() + (issues.size() > 1 ? " (and " + (issues.size() - 1) + " more)" : ""));
         }
         return List.of(
                 namespace.name(),
@@ -107,7 +108,7 @@ record StatusText(Output output) {
                 ClusterText.readyCount(cluster),
                 cluster.software().isEmpty() ? "-" : cluster.software(),
                 ClusterText.leaderId(cluster),
-                Formats.ago(issues.isEmpty() ? null : issues.get(0).since()),
+                Formats.ago(issues.isEmpty() ? null : issues.getFirst().since()),
                 summary.toString());
     }
 

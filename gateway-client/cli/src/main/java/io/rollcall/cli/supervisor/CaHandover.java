@@ -119,7 +119,7 @@ final class CaHandover {
                 }
             } catch (CertificateException e) {
                 invalid.add("the one from node " + node.getKey() + " " + e.getMessage());
-            } catch (ParseException | JOSEException | RuntimeException e) { // A node can publish any text.
+            } catch (ParseException | JOSEException | RuntimeException _) { // A node can publish any text.
                 invalid.add("the one from node " + node.getKey() + " is malformed");
             }
         }
@@ -157,7 +157,7 @@ final class CaHandover {
 
     Map<String, String> answer(Map<Integer, Map<String, String>> nodes, Duration uptime) {
         NavigableMap<Integer, String> requests = new TreeMap<>();
-        nodes.forEach((id, metadata) -> requests.compute(id, (key, absent) -> metadata.get(REQUEST)));
+        nodes.forEach((id, metadata) -> requests.compute(id, (_, _) -> metadata.get(REQUEST)));
         if (!servedRequest.equals(requests.get(servedNode))) {
             reply.clear();
             servedRequest = "";
@@ -188,7 +188,7 @@ final class CaHandover {
                 reply.put(REPLY + reply.size(), text.substring(start, Math.min(start + PART_LENGTH, text.length())));
             }
             log.accept("passing the cluster's CA to node " + servedNode);
-        } catch (ParseException | JOSEException | RuntimeException e) { // A node can publish any text.
+        } catch (ParseException | JOSEException | RuntimeException _) { // A node can publish any text.
             log.accept("ignoring an invalid request for the cluster's CA from node " + servedNode);
         }
     }

@@ -233,7 +233,7 @@ public final class ClusterCa {
             List<X509Certificate> trusted = Pem.certificates(pem);
             CertificateChain chain = CertificateChain.of(trusted, key)
                     .orElseThrow(() -> new CertificateException("has no certificate for its first key"));
-            return new Parsed(new Credential(key, chain.path().get(0)), trusted);
+            return new Parsed(new Credential(key, chain.path().getFirst()), trusted);
         } catch (PemException e) {
             throw new CertificateException(e.getMessage(), e);
         }

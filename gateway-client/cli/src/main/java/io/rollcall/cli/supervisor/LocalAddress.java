@@ -61,7 +61,7 @@ public final class LocalAddress {
                 log.accept(waiting + e.getMessage());
             }
             manager.reportStarted();
-            Thread.sleep(retryDelay.toMillis());
+            Thread.sleep(retryDelay);
         }
         log.accept("using the saved address " + previous);
         return previous;

@@ -262,7 +262,7 @@ final class MemberRules {
         }
         List<Peer> ready = peers.ready(state.cluster());
         if (state.phase() == Phase.NEW && !ready.isEmpty()) {
-            state = state.in(Phase.JOINING, ready.get(0).cluster());
+            state = state.in(Phase.JOINING, ready.getFirst().cluster());
             rememberPeers();
         }
         // A recovery waits until every member has published the position of its data. In the phase ADOPTING, a running
@@ -538,7 +538,7 @@ final class MemberRules {
                 recovery.filter(this::mayOffer).map(Recovery::offer).orElse(""),
                 blockedBy,
                 now.server().map(server -> server.health().failure()).orElse(""));
-        Optional<Peers> seen = now.view().map(view -> peers);
+        Optional<Peers> seen = now.view().map(_ -> peers);
         return new Decision(
                 action, message, state, status, role, seen, recovery, missingCa, donorSeenAt, isStartComplete(action));
     }

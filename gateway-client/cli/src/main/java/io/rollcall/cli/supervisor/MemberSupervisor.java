@@ -190,7 +190,7 @@ public final class MemberSupervisor {
                 throw e;
             }
             node.log().accept("waiting for the gateway: " + e.getMessage());
-            Thread.sleep(recipe.checkInterval().toMillis());
+            Thread.sleep(recipe.checkInterval());
             return Optional.empty();
         }
     }

@@ -52,7 +52,7 @@ final class Membership {
     Optional<ClusterView> view() {
         SessionLoop loop = session.loop();
         return session.view()
-                .filter(view -> loop.state() == SessionState.REGISTERED)
+                .filter(_ -> loop.state() == SessionState.REGISTERED)
                 .filter(view -> view.find(node.id())
                         .filter(self -> self.incarnation() == loop.incarnation() && self.epoch() == view.epoch())
                         .isPresent());

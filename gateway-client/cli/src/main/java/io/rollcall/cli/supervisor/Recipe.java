@@ -35,7 +35,7 @@ public record Recipe(
      * cannot start never takes the bootstrap grant.
      */
     public Recipe {
-        String program = command.get(0);
+        String program = command.getFirst();
         String directories = program.contains("/") ? "" : System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
         if (Stream.of(directories.split(":", -1))
                 .map(directory -> Path.of(directory).resolve(program))
@@ -59,7 +59,7 @@ public record Recipe(
      */
     public NodeDescription describe(NodeDescription node, boolean hasVolume) {
         Map<String, String> metadata = new HashMap<>(node.metadata());
-        metadata.put(SupervisorStatus.PROGRAM_KEY, Printable.line(new File(command.get(0)).getName()));
+        metadata.put(SupervisorStatus.PROGRAM_KEY, Printable.line(new File(command.getFirst()).getName()));
         if (hasVolume) {
             metadata.put(
                     SupervisorStatus.RECOVERY_KEY,

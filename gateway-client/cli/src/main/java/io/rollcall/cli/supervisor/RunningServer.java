@@ -47,7 +47,7 @@ final class RunningServer {
     private void runChecks(HealthCheck check, Function<Role, Map<String, String>> variables) {
         try {
             while (true) {
-                Thread.sleep(check.delay().toMillis());
+                Thread.sleep(check.delay());
                 // A check normally receives the role in which the server was started (ROLLCALL_ROLE). If that is
                 // BOOTSTRAP, the check may itself create the cluster, as the MongoDB recipe's does. Once a check has
                 // passed, pass RESTART instead, so that later checks cannot create the cluster again.

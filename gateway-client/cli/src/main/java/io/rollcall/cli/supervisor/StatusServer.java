@@ -95,7 +95,7 @@ final class StatusServer implements AutoCloseable {
         }
         connections.add(connection);
         Future<?> deadline = eventLoop.schedule(() -> connection.close(), timeout.toMillis(), TimeUnit.MILLISECONDS);
-        connection.closeFuture().addListener(closed -> {
+        connection.closeFuture().addListener(_ -> {
             connections.remove(connection);
             deadline.cancel(false);
         });
@@ -109,7 +109,7 @@ final class StatusServer implements AutoCloseable {
         try {
             String path = Objects.requireNonNullElse(new URI(request.uri()).getPath(), "");
             return HttpResponseStatus.valueOf(statusOfPath.applyAsInt(path));
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return HttpResponseStatus.BAD_REQUEST;
         }
     }

@@ -52,7 +52,7 @@ final class Subprocess {
         }
 
         String lastLine() {
-            return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
+            return lines.isEmpty() ? "" : lines.getLast();
         }
 
         String describe() {
@@ -78,7 +78,7 @@ final class Subprocess {
         System.getenv().forEach((name, saved) -> {
             if (name.startsWith(SAVED)) {
                 String original = saved.isEmpty() ? null : saved.substring(1);
-                environment.compute(name.substring(SAVED.length()), (key, changed) -> original);
+                environment.compute(name.substring(SAVED.length()), (_, _) -> original);
                 environment.remove(name);
             }
         });
@@ -92,7 +92,7 @@ final class Subprocess {
                 prepare(command, variables).redirectInput(Redirect.INHERIT),
                 prepare(List.of("/bin/sh", "-c", LOG_RELAY), Map.of()).redirectOutput(Redirect.INHERIT));
         try {
-            return new Subprocess(ProcessBuilder.startPipeline(pipeline).get(0));
+            return new Subprocess(ProcessBuilder.startPipeline(pipeline).getFirst());
         } catch (IOException e) {
             throw SupervisorException.failed("cannot start the server: " + e.getMessage());
         }
@@ -155,7 +155,7 @@ final class Subprocess {
      * when its member is removed.
      */
     void requireRunningFor(Duration time) throws InterruptedException {
-        if (process.waitFor(time.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (process.waitFor(time)) {
             Thread.sleep(SIGNAL_DELAY_MILLIS);
             throw SupervisorException.exited(
                     process.exitValue(), "the server exited with status " + process.exitValue());

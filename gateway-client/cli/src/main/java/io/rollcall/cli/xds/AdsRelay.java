@@ -111,7 +111,7 @@ record AdsRelay(Server server, Runnable onClose) implements AutoCloseable {
         return builder.permitKeepAliveTime(MIN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addService(ServerServiceDefinition.builder(SERVICE)
-                        .addMethod(STREAM, (client, headers) -> relay(client, gateway, listener))
+                        .addMethod(STREAM, (client, _) -> relay(client, gateway, listener))
                         .build())
                 .build()
                 .start();

@@ -65,7 +65,7 @@ class AdminClientTest {
         assertThat(AdminFile.defaultPaths(Map.of("HOME", "/home/ana", "XDG_CONFIG_HOME", "")))
                 .map(Path::toString)
                 .containsExactly("/home/ana/.config/rollcall/admin.json", "/etc/rollcall/admin.json");
-        assertThat(AdminFile.defaultPaths(Map.of("XDG_CONFIG_HOME", "/x")).get(0))
+        assertThat(AdminFile.defaultPaths(Map.of("XDG_CONFIG_HOME", "/x")).getFirst())
                 .hasToString("/x/rollcall/admin.json");
 
         Path missing = dir.resolve("missing");
@@ -109,7 +109,7 @@ class AdminClientTest {
         for (int secondsPerAttempt : List.of(1, 5)) {
             pauses.set(0);
             LongSupplier clock = () -> Duration.ofSeconds(secondsPerAttempt).toNanos() * pauses.get();
-            assertThatThrownBy(() -> new AdminClient(file, TIMEOUT, delay -> pauses.incrementAndGet(), clock, output())
+            assertThatThrownBy(() -> new AdminClient(file, TIMEOUT, _ -> pauses.incrementAndGet(), clock, output())
                             .get("/namespaces", NamespaceList.class))
                     .hasMessageContaining("start the gateway");
             assertThat(Duration.ofNanos(clock.getAsLong())).isEqualTo(TIMEOUT);
@@ -124,7 +124,7 @@ class AdminClientTest {
         AdminClient client = new AdminClient(
                 file,
                 TIMEOUT,
-                delay -> {
+                _ -> {
                     if (pauses.incrementAndGet() >= 2) {
                         closeOneConnection(servers.next(), loopback, port);
                     }
@@ -209,7 +209,7 @@ class AdminClientTest {
             new Thread(clientHello).start();
             String url = "https://127.0.0.1:" + server.getLocalPort();
             AdminFile file = new AdminFile(Path.of("admin.json"), url, List.of(), null, "token");
-            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, nanos::get, output());
+            AdminClient client = new AdminClient(file, TIMEOUT, _ -> {}, nanos::get, output());
 
             assertThatThrownBy(() -> client.send("POST", "/namespaces", new Request.Empty()))
                     .isInstanceOf(AdminException.class);
@@ -232,7 +232,7 @@ class AdminClientTest {
             String url = "https://127.0.0.1:" + server.getLocalPort();
             AdminFile file = new AdminFile(
                     Path.of("admin.json"), url, List.of(ca.credential().certificate()), null, "token");
-            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, () -> 0, output());
+            AdminClient client = new AdminClient(file, TIMEOUT, _ -> {}, () -> 0, output());
 
             assertThatThrownBy(() -> client.send("POST", "/namespaces", new Request.Empty()))
                     .isInstanceOfSatisfying(
@@ -352,7 +352,7 @@ class AdminClientTest {
             new Thread(response).start();
             String url = "https://127.0.0.1:" + server.getLocalPort();
             AdminFile file = new AdminFile(Path.of("admin.json"), url, List.of(ca.authority()), null, "token");
-            AdminClient client = new AdminClient(file, TIMEOUT, delay -> {}, () -> 0, output());
+            AdminClient client = new AdminClient(file, TIMEOUT, _ -> {}, () -> 0, output());
 
             var failure = assertThatThrownBy(() -> client.send("POST", "/teams", new Request.Reason("a test")));
 

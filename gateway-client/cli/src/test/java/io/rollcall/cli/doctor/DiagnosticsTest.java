@@ -61,7 +61,7 @@ class DiagnosticsTest {
             started.set(gateway);
             List<Supplier<Diagnostics.Finding>> steps = diagnostics.steps(true, false);
 
-            assertThat(steps.get(steps.size() - 1).get().message()).contains("was registered in epoch 2");
+            assertThat(steps.getLast().get().message()).contains("was registered in epoch 2");
             assertThat(member.stats().bootstrapInitiated()).isFalse();
         }
     }

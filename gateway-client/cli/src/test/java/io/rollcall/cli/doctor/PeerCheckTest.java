@@ -50,11 +50,11 @@ class PeerCheckTest {
 
     @Test
     void aLoopbackAddress_countsAsReached_onlyIfAllNodesRunOnThisMachine() {
-        PeerCheck check = new PeerCheck(address -> Optional.empty(), Duration.ofMinutes(1), new Random(1));
+        PeerCheck check = new PeerCheck(_ -> Optional.empty(), Duration.ofMinutes(1), new Random(1));
         List<Node> nodes = List.of(node(1, 5000, "ready", ""));
 
         assertThat(check.run(nodes, OptionalInt.empty(), true)).noneMatch(Finding::isWarning);
-        assertThat(check.run(nodes, OptionalInt.empty(), false).get(0).message())
+        assertThat(check.run(nodes, OptionalInt.empty(), false).getFirst().message())
                 .startsWith("cannot reach node 1 at 127.0.0.1:5000: a loopback address");
     }
 
@@ -80,11 +80,11 @@ class PeerCheckTest {
     @Test
     void aLookupThatHangs_timesOut() {
         CompletableFuture<Optional<String>> lookup = new CompletableFuture<>();
-        List<Finding> findings = new PeerCheck(address -> lookup.join(), Duration.ofMillis(1), new Random(1))
+        List<Finding> findings = new PeerCheck(_ -> lookup.join(), Duration.ofMillis(1), new Random(1))
                 .run(List.of(node(1, 1, "ready", "")), OptionalInt.empty(), true);
         lookup.complete(Optional.empty());
 
-        assertThat(findings.get(0).message()).isEqualTo("cannot reach node 1 at 127.0.0.1:1: the check timed out");
+        assertThat(findings.getFirst().message()).isEqualTo("cannot reach node 1 at 127.0.0.1:1: the check timed out");
     }
 
     private static ServerSocket listen() throws IOException {

@@ -108,7 +108,7 @@ class ClusterCaTest {
         ca.writeClientFiles(dir.resolve("unnamed"), Optional.empty());
 
         var certificate =
-                Pem.certificates(Files.readAllBytes(dir.resolve(file))).get(0);
+                Pem.certificates(Files.readAllBytes(dir.resolve(file))).getFirst();
 
         assertThat(certificate.getSubjectX500Principal().getName()).isEqualTo(subject);
     }
@@ -117,7 +117,8 @@ class ClusterCaTest {
     void theMembersCommonName_isAlsoADnsName_forStateTransfers() throws Exception {
         byte[] pem = Files.readAllBytes(ca.directory().resolve("member.pem"));
 
-        assertThat(Pem.certificates(pem).get(0).getSubjectAlternativeNames()).anyMatch(name -> name.contains("root"));
+        assertThat(Pem.certificates(pem).getFirst().getSubjectAlternativeNames())
+                .anyMatch(name -> name.contains("root"));
     }
 
     @ParameterizedTest
@@ -125,7 +126,7 @@ class ClusterCaTest {
     void aNewCertificate_staysValid_ifTheClockIsSetBack(String name) throws Exception {
         byte[] pem = Files.readAllBytes(ca.directory().resolve(name));
 
-        assertThat(Pem.certificates(pem).get(0).getNotBefore())
+        assertThat(Pem.certificates(pem).getFirst().getNotBefore())
                 .isBefore(Instant.now().minus(Duration.ofHours(23)));
     }
 }

@@ -12,7 +12,7 @@ class HealthCheckTest {
     private static final Duration TIME = Duration.ofMinutes(1);
 
     private final HealthCheck check =
-            new HealthCheck(new Recipe(List.of("true"), "$CHECK", Optional.empty(), TIME, TIME, TIME), message -> {});
+            new HealthCheck(new Recipe(List.of("true"), "$CHECK", Optional.empty(), TIME, TIME, TIME), _ -> {});
 
     @Test
     void aCheckThatCannotStart_keepsAServerReady_butNotForever() throws InterruptedException {

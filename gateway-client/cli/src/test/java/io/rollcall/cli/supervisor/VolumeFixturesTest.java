@@ -56,7 +56,7 @@ class VolumeFixturesTest {
 
     @Test
     void anUnknownMissingOrNullField_isRefused_andKept() throws IOException {
-        String json = Files.readAllLines(FIXTURES).get(0);
+        String json = Files.readAllLines(FIXTURES).getFirst();
         assertRefused(json.replace("NEW", "UNKNOWN"));
         assertRefused(json.replace("EMPTIED", "UNKNOWN"));
 
@@ -149,7 +149,7 @@ class VolumeFixturesTest {
         for (String line : Files.readAllLines(FIXTURES.resolveSibling("volume.txt"))) {
             if (!line.startsWith("#")) {
                 List<String> words = List.of(line.split(" +"));
-                Path file = dir.resolve(words.get(0));
+                Path file = dir.resolve(words.getFirst());
                 Files.createDirectories(file.getParent());
                 files.put(
                         file,

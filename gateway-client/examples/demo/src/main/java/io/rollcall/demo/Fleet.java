@@ -38,7 +38,7 @@ final class Fleet {
         scheduleStarts();
         while (true) {
             supervise();
-            Thread.sleep(TICK.toMillis());
+            Thread.sleep(TICK);
         }
     }
 

@@ -74,7 +74,7 @@ final class NodeProcess {
         String label = this + ": ";
         running.inputReader()
                 .lines()
-                .filter(line -> !isStopping)
+                .filter(_ -> !isStopping)
                 .forEach(line -> System.out.println(line.startsWith(label) ? line : label + line));
     }
 
@@ -110,7 +110,7 @@ final class NodeProcess {
             if (!running.waitFor(5, TimeUnit.SECONDS)) {
                 running.toHandle().destroyForcibly();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             running.toHandle().destroyForcibly();
             Thread.currentThread().interrupt();
         }

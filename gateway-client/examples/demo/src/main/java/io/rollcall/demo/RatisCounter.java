@@ -51,12 +51,12 @@ final class RatisCounter implements Workload {
 
     private static RatisMember start(RaftProperties properties, Path storage) throws IOException, InterruptedException {
         try {
-            return RatisMember.start(properties, group -> new Counter());
-        } catch (EpochEndedException e) {
+            return RatisMember.start(properties, _ -> new Counter());
+        } catch (EpochEndedException _) {
             // The storage belongs to an earlier epoch, because the namespace has been reset. The demo deletes it and
             // starts over. A real application would leave the deletion of its data to an operator.
             FileUtils.deleteFully(storage);
-            return RatisMember.start(properties, group -> new Counter());
+            return RatisMember.start(properties, _ -> new Counter());
         }
     }
 

@@ -106,7 +106,7 @@ final class LocalMember {
                 listener.run();
             }
         });
-        lifecycle().addLifecycleListener(event -> listener.run()); // These events include the end of a merge.
+        lifecycle().addLifecycleListener(_ -> listener.run()); // These events include the end of a merge.
     }
 
     /**

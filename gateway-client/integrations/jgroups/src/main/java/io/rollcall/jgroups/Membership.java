@@ -98,7 +98,7 @@ final class Membership implements AutoCloseable {
                     member.reportReady(start);
                 }
                 return start;
-            } catch (EpochEndedException e) {
+            } catch (EpochEndedException _) {
                 log.debug("node %d has lost the bootstrap grant of epoch %d", member.nodeId(), start.epoch());
             }
         }

@@ -31,7 +31,7 @@ final class PeerSockets extends DefaultSocketFactory {
         setSocketConfigurator(socket -> {
             Future<?> timeout =
                     transport.getTimer().schedule(() -> Util.close(socket), HANDSHAKE_SECONDS, TimeUnit.SECONDS);
-            ((SSLSocket) socket).addHandshakeCompletedListener(event -> timeout.cancel(false));
+            ((SSLSocket) socket).addHandshakeCompletedListener(_ -> timeout.cancel(false));
         });
     }
 

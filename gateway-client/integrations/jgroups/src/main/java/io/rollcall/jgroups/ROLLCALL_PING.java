@@ -308,7 +308,7 @@ public final class ROLLCALL_PING extends Discovery {
         for (Node node : nodes) {
             try {
                 sendRequest(new IpAddress(node.host(), node.port()), wanted, isInitial);
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 log.warn("%s: cannot resolve the host %s of node %d", local_addr, node.host(), node.id());
             }
         }

@@ -97,7 +97,7 @@ final class ClusterJoiner {
         try {
             member.reportReady(start);
             return true;
-        } catch (EpochEndedException e) {
+        } catch (EpochEndedException _) {
             log.info("Epoch {} has ended before this node could create its cluster", start.epoch());
             return false;
         }

@@ -37,7 +37,7 @@ final class LeaderReporter extends AbstractActorWithTimers {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchEquals(POLL, poll -> requestState())
+                .matchEquals(POLL, _ -> requestState())
                 .match(CurrentClusterState.class, this::report)
                 .build();
     }

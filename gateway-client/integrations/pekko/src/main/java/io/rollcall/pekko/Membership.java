@@ -123,7 +123,7 @@ final class Membership implements Extension {
      */
     private void closeAfterLeaving(GatewayClient client) {
         // Look for the cause at once, before the application can react to the end by terminating the actor system.
-        CompletionStage<Optional<Throwable>> ended = left.thenApply(done -> findFailure());
+        CompletionStage<Optional<Throwable>> ended = left.thenApply(_ -> findFailure());
         CompletionStage<Done> closed = ended.thenApplyAsync(
                 cause -> {
                     cause.ifPresentOrElse(client::fail, client::close);

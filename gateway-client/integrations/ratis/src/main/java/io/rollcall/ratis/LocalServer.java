@@ -134,8 +134,7 @@ final class LocalServer implements Closeable {
      */
     boolean hasMoved(RaftPeer peer) {
         RaftPeer configured = configured(peer.getId());
-        String first =
-                dialed.computeIfAbsent(peer.getId(), id -> (configured == null ? peer : configured).getAddress());
+        String first = dialed.computeIfAbsent(peer.getId(), _ -> (configured == null ? peer : configured).getAddress());
         return !first.equals(peer.getAddress());
     }
 

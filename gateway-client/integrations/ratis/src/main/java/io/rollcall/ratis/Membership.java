@@ -96,7 +96,7 @@ final class Membership implements Closeable {
                     || (state != SessionState.REJOINING && member.view().isPresent())) {
                 return;
             }
-            Thread.sleep(POLL_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
@@ -142,7 +142,7 @@ final class Membership implements Closeable {
         while (isNew && !server.isAdmitted() && !member.hasEnded(start)) {
             requireAlive();
             followAddresses();
-            Thread.sleep(POLL_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL);
         }
         if (!member.hasEnded(start)) {
             requireConfigured();

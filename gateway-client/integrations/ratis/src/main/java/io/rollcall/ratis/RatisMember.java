@@ -85,7 +85,7 @@ public final class RatisMember implements Closeable {
     public static RatisMember start(
             RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines)
             throws IOException, InterruptedException {
-        try (InterruptOnShutdown hook = new InterruptOnShutdown()) {
+        try (InterruptOnShutdown _ = new InterruptOnShutdown()) {
             return startOrCleanUp(properties, parameters, stateMachines);
         }
     }
@@ -109,9 +109,9 @@ public final class RatisMember implements Closeable {
             new Thread(member::run, "rollcall-ratis").start();
             return member;
         } catch (Throwable e) {
-            try (Closeable lock = storageLock;
+            try (Closeable _ = storageLock;
                     gateway;
-                    Closeable joined = membership) {
+                    Closeable _ = membership) {
                 throw e;
             }
         }
@@ -241,7 +241,7 @@ public final class RatisMember implements Closeable {
     @Override
     public void close() {
         closing.countDown();
-        CompletableFuture<Void> done = stopped.exceptionally(alreadyLogged -> null);
+        CompletableFuture<Void> done = stopped.exceptionally(_ -> null);
         // If the Ratis server restarts and cannot bind its port, Ratis calls System.exit on the thread that would
         // complete this future. That thread then waits for the shutdown hooks, so a hook that calls this method would
         // wait forever. Limit the wait while the JVM is shutting down.

@@ -104,6 +104,6 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
     }
 
     Path directory() {
-        return RaftServerConfigKeys.storageDir(properties).get(0).toPath();
+        return RaftServerConfigKeys.storageDir(properties).getFirst().toPath();
     }
 }

@@ -32,7 +32,7 @@ class ServerSettingsTest {
         }
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> RatisMember.start(properties, group -> new BaseStateMachine()))
+                .isThrownBy(() -> RatisMember.start(properties, _ -> new BaseStateMachine()))
                 .withMessageStartingWith(key + ": " + value + " (expected: ");
     }
 }

@@ -97,7 +97,7 @@ public final class ClusterMembership {
                 }
                 log.info("Cannot read the namespace; retrying in {} ms: {}", pause.toMillis(), e.getMessage());
                 try {
-                    Thread.sleep(pause.toMillis());
+                    Thread.sleep(pause);
                 } catch (InterruptedException interrupted) {
                     Thread.currentThread().interrupt();
                     throw e;

@@ -51,7 +51,7 @@ class WhenEmptyTest implements SessionListener {
     @Test
     void b4_aWait_outlastsItsCalls_andRevealsTheGrantOnlyOnceTheNodeIsReady() throws Exception {
         ClusterMember old = other.join(NODE);
-        old.start(start -> {});
+        old.start(_ -> {});
         old.setReady(false);
         old.awaitView(view -> view.bootstrapConfirmed() && view.readyMembers().isEmpty(), TIMEOUT);
         RaftNode node = new RaftNode(new ClusterMembership(client, Duration.ofMillis(50)));
@@ -62,20 +62,20 @@ class WhenEmptyTest implements SessionListener {
         assertThat(waitInTheBackground(node)).as("the session").isEqualTo(waitInTheBackground(node));
         assertThat(node.clusterNodes()).hasSize(1);
         old.close();
-        await().until(() -> client.nodes().nodes().get(0).epoch() == 2);
+        await().until(() -> client.nodes().nodes().getFirst().epoch() == 2);
         assertThat(grants).isEmpty();
 
         DiscoverySession session = await().ignoreException(GatewayException.class)
                 .until(() -> node.joinCluster(NODE, this), DiscoverySession::isBootstrap);
         assertThat(session.registration().epoch()).isEqualTo(2);
-        assertThat(node.clusterNodes().get(0).joining()).isFalse();
+        assertThat(node.clusterNodes().getFirst().joining()).isFalse();
         assertThat(grants).containsExactly(true);
     }
 
     @Test
     void aRestartedNode_joinsASurvivingMember_atOnce() throws Exception {
-        other.join(NODE).start(start -> {});
-        client.join(NODE).start(start -> {});
+        other.join(NODE).start(_ -> {});
+        client.join(NODE).start(_ -> {});
         RaftNode node = new RaftNode(new ClusterMembership(client));
 
         assertThat(node.joinCluster(NODE).isBootstrap()).isFalse();
@@ -83,7 +83,7 @@ class WhenEmptyTest implements SessionListener {
 
     @Test
     void b10_aLegacyNode_belongsToTheUnnamedRun() throws Exception {
-        other.join(NODE.run("seed-3")).start(start -> {});
+        other.join(NODE.run("seed-3")).start(_ -> {});
         RaftNode node = new RaftNode(new ClusterMembership(client, Duration.ofMillis(50)));
 
         assertThatThrownBy(() -> node.joinCluster(NODE.run("seed-3"))).hasMessageContaining("cannot name its run");
@@ -97,7 +97,7 @@ class WhenEmptyTest implements SessionListener {
                 .hasMessageContaining("node 7 is still waiting for")
                 .matches(e -> e instanceof GatewayException failure && failure.isTransient());
         await().until(() -> gateway.isRegistered(7));
-        return client.nodes().nodes().get(0).incarnation();
+        return client.nodes().nodes().getFirst().incarnation();
     }
 
     @Test

@@ -81,7 +81,8 @@ final class FakeFeed {
     }
 
     private boolean canResume(WatchNodesRequest request, WatchNodesResponse header) {
-        long oldest = history.isEmpty() ? header.getRevision() : history.get(0).getRevision() - 1;
+        long oldest =
+                history.isEmpty() ? header.getRevision() : history.getFirst().getRevision() - 1;
         return request.getRegistryId().equals(header.getRegistryId())
                 && request.getAfterRevision() >= oldest
                 && request.getAfterRevision() <= header.getRevision()

@@ -292,7 +292,7 @@ public final class FakeGateway implements AutoCloseable {
         server.shutdownNow();
         try {
             server.awaitTermination();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -44,9 +44,9 @@ final class FakeService implements BindableService {
                 .addMethod(GatewayServiceGrpc.getRemoveNodeMethod(), unary(namespace::remove))
                 .addMethod(GatewayServiceGrpc.getUpdateLeaderMethod(), unary(namespace::updateLeader))
                 .addMethod(GatewayServiceGrpc.getGetNodesMethod(), unary(namespace::nodes))
-                .addMethod(GatewayServiceGrpc.getGetLeaderMethod(), unary(request -> namespace.leader()))
-                .addMethod(GatewayServiceGrpc.getGetStatsMethod(), unary(request -> namespace.stats()))
-                .addMethod(GatewayServiceGrpc.getHealthCheckMethod(), unary(request -> namespace.health()))
+                .addMethod(GatewayServiceGrpc.getGetLeaderMethod(), unary(_ -> namespace.leader()))
+                .addMethod(GatewayServiceGrpc.getGetStatsMethod(), unary(_ -> namespace.stats()))
+                .addMethod(GatewayServiceGrpc.getHealthCheckMethod(), unary(_ -> namespace.health()))
                 .addMethod(GatewayServiceGrpc.getKeepAliveMethod(), ServerCalls.asyncBidiStreamingCall(this::keepAlive))
                 .addMethod(GatewayServiceGrpc.getWatchNodesMethod(), ServerCalls.asyncServerStreamingCall(this::watch))
                 .build();

@@ -126,10 +126,10 @@ class ApiChangesTest extends GatewayConsoleTest {
 
         // Another gateway has removed the token, and this gateway receives that change only during the second request.
         store.notifyListeners();
-        store.all(Kind.API_TOKEN, (key, json) -> {}).keySet().forEach(key -> store.put(Kind.API_TOKEN, key, null));
+        store.all(Kind.API_TOKEN, (_, _) -> {}).keySet().forEach(key -> store.put(Kind.API_TOKEN, key, null));
         assertRefused(post(admin, "/api-tokens", NEW_TOKEN), 409, "another request changed");
         fixture.audit.records(); // Writes the queued events, which must not trigger the listener.
-        fixture.gateway.audit.trail().onEvent(namespace -> store.notifyListeners());
+        fixture.gateway.audit.trail().onEvent(_ -> store.notifyListeners());
         assertRefused(post(admin, EVICT, REASON), 409, "another request changed");
 
         assertThat(store.content()).doesNotContain("more");

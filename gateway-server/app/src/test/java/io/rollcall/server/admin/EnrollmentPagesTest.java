@@ -356,7 +356,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/namespaces/alpha/join-tokens/" + TOKEN + "/revoke"), 303);
         assertResponse(submit(admin, "/namespaces/alpha/rotate-ca"), 303);
         assertThat(listed("")).containsExactly("node/1").isEqualTo(listed("?state=revoked"));
-        assertThat(enrollment.tokens().get(0).revocation().reason()).isEqualTo("stolen");
+        assertThat(enrollment.tokens().getFirst().revocation().reason()).isEqualTo("stolen");
         assertThat(enrollment.namespace("alpha").newest().generation()).isEqualTo(2);
     }
 

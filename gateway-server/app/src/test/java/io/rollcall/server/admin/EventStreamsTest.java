@@ -126,7 +126,7 @@ class EventStreamsTest {
                 assertThat(refused.status()).isEqualTo(503);
                 assertThat(refused.header("Retry-After")).isEqualTo("10");
             }
-            streams.get(0).close();
+            streams.getFirst().close();
             // The console may notice that the browser is gone only when it sends a ping.
             fixture.advanceTickerUntil(pingInterval, () -> {
                 Browser.Stream again = browser.events("/api/v1/events");
@@ -183,7 +183,7 @@ class EventStreamsTest {
             assertThat(broadcasters).hasSize(1);
             fixture.close();
             await().until(stream::isClosed);
-            await().until(() -> !broadcasters.get(0).isAlive());
+            await().until(() -> !broadcasters.getFirst().isAlive());
 
             fixture.close();
         }

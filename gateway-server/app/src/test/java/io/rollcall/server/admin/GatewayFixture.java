@@ -396,7 +396,7 @@ public final class GatewayFixture implements AutoCloseable {
     }
 
     Map<String, String> records(Kind kind) {
-        return store.all(kind, (key, json) -> {});
+        return store.all(kind, (_, _) -> {});
     }
 
     /** Raises an alarm for the given namespaces, or for the gateway if none are given. */

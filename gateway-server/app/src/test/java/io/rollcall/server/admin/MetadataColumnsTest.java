@@ -57,7 +57,7 @@ class MetadataColumnsTest extends GatewayConsoleTest {
         register(110, id -> Map.of("loss", id == 107 ? "12.5" : "9." + id));
 
         String link = matches(browser.get(PAGE).body(), "id=\"by-metadata-0\" href=\"([^\"]*)")
-                .get(0);
+                .getFirst();
         String sorted = browser.get(PAGE + link.replace("&amp;", "&")).body();
 
         assertThat(matches(sorted, "<tr data-node-id=\"(\\d+)")).hasSize(100).startsWith("107", "99");

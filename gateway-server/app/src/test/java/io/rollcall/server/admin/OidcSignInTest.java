@@ -588,7 +588,7 @@ class OidcSignInTest {
                 .filteredOn(header -> header.contains("Expires=Thu, 01 Jan 1970"))
                 .singleElement()
                 .asString()
-                .startsWith(cookies.get(0).substring(0, cookies.get(0).indexOf('=')) + "=;");
+                .startsWith(cookies.getFirst().substring(0, cookies.getFirst().indexOf('=')) + "=;");
     }
 
     @Test

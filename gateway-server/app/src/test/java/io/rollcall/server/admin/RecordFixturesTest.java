@@ -193,9 +193,9 @@ class RecordFixturesTest {
         samples(format).forEach(sample -> store.put(sample.kind(), sample.key(), sample.json()));
         GatewayBudget budget = TestQuotas.unlimitedBudget();
         Clock clock = Clock.systemUTC();
-        Namespaces namespaces = new Namespaces(store, (record, before, after) -> {}, budget, clock);
-        JoinTokens tokens = new JoinTokens(store, budget, name -> {}, new SecureRandom(), clock);
-        Identities identities = new Identities(store, tokens, budget, name -> {}, name -> {}, clock);
+        Namespaces namespaces = new Namespaces(store, (_, _, _) -> {}, budget, clock);
+        JoinTokens tokens = new JoinTokens(store, budget, _ -> {}, new SecureRandom(), clock);
+        Identities identities = new Identities(store, tokens, budget, _ -> {}, _ -> {}, clock);
         Ref alpha = new Ref("alpha", "id1");
 
         assertThat(identities.find(alpha, IdentityName.node(3)).orElseThrow().state(Instant.EPOCH))

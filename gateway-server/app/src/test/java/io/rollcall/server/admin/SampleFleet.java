@@ -181,7 +181,7 @@ public final class SampleFleet {
     }
 
     private void register(String name, int id, String run, NodeRole role) {
-        int machine = addresses.computeIfAbsent(machines.get(name).get(id - 1), unknown -> addresses.size() + 1);
+        int machine = addresses.computeIfAbsent(machines.get(name).get(id - 1), _ -> addresses.size() + 1);
         NodeDetails details =
                 new NodeDetails("10.1." + machine / 256 + "." + machine % 256, 5_000 + id, List.of(), Map.of());
         BootstrapPolicy policy = run == null ? BootstrapPolicy.ONCE : BootstrapPolicy.WHEN_EMPTY;

@@ -150,7 +150,7 @@ class SignedInClientsTest extends GatewayConsoleTest {
         // The nodes' metadata must differ, because a page hides a column whose rows are all the same.
         IntFunction<Map<String, String>> metadata = id -> IntStream.range(0, kilobytes)
                 .boxed()
-                .collect(Collectors.toUnmodifiableMap(key -> "k" + key, key -> "%04d".formatted(id) + "x".repeat(996)));
+                .collect(Collectors.toUnmodifiableMap(key -> "k" + key, _ -> "%04d".formatted(id) + "x".repeat(996)));
         fixture.register(
                 "alpha",
                 1,

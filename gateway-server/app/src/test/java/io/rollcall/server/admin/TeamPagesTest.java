@@ -141,11 +141,11 @@ class TeamPagesTest {
         }
         submit(303, admin, "/teams/busy", "max_namespaces=1");
 
-        assertThat(submit(429, users.get(0), "/create-namespace", "name=busy-a&credential-lifetime=1h"))
+        assertThat(submit(429, users.getFirst(), "/create-namespace", "name=busy-a&credential-lifetime=1h"))
                 .contains("your team has");
         submit(303, administratorOf("calm", "cleo"), "/create-namespace", "name=calm-a&credential-lifetime=1h");
         fixture.advanceTime(Duration.ofMinutes(10));
-        submit(303, users.get(0), "/create-namespace", "name=busy-a&credential-lifetime=1h");
+        submit(303, users.getFirst(), "/create-namespace", "name=busy-a&credential-lifetime=1h");
     }
 
     @Test

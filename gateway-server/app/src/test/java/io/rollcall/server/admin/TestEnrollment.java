@@ -61,7 +61,7 @@ public record TestEnrollment(GatewayFixture fixture) {
                 name,
                 record(name)
                         .with(namespace.withAuthorities(List.of(
-                                namespace.authorities().get(0),
+                                namespace.authorities().getFirst(),
                                 Authority.of(
                                         next.generation(),
                                         next.certificate(),

@@ -104,15 +104,16 @@ class TokenOwnersTest extends GatewayConsoleTest {
                         .as(request[0])
                         .isEqualTo(403);
             }
-            assertThat(call(owned.get(0), request[0], request[1]).body()).contains("A personal or team token cannot");
+            assertThat(call(owned.getFirst(), request[0], request[1]).body())
+                    .contains("A personal or team token cannot");
             assertThat(call(ofGateway, request[0], request[1]).statusCode()).isBetween(200, 201);
         }
 
         // Another gateway has removed the account, and this gateway has not received that change yet.
-        assertThat(call(owned.get(0), "POST /api-tokens/more/revoke", "").statusCode())
+        assertThat(call(owned.getFirst(), "POST /api-tokens/more/revoke", "").statusCode())
                 .isEqualTo(200);
         store.put(Kind.ACCOUNT, "admin", null);
-        assertThat(call(owned.get(0), "POST /api-tokens/job/revoke", "").statusCode())
+        assertThat(call(owned.getFirst(), "POST /api-tokens/job/revoke", "").statusCode())
                 .isEqualTo(409);
     }
 

@@ -315,7 +315,7 @@ class DeletedNamesTest {
                     .editor()
                     .apply(
                             new NamespaceEditor.Request(
-                                    ADMIN, document, NamespaceEditor.Mode.CREATE, record -> true, key -> true, null),
+                                    ADMIN, document, NamespaceEditor.Mode.CREATE, _ -> true, _ -> true, null),
                             NamespaceEditor.Step.STORE,
                             gateway.deletion.deleter()::requireUnused);
             return registry.of(name);
@@ -428,7 +428,7 @@ class DeletedNamesTest {
         }
 
         void assertLogVerifies() throws IOException {
-            assertThat(new AuditSource(dir.resolve(directory)).verify(null, line -> {}))
+            assertThat(new AuditSource(dir.resolve(directory)).verify(null, _ -> {}))
                     .isEmpty();
             assertThat(String.join("", auditRecords())).doesNotContain("chain-broken");
         }
@@ -453,13 +453,13 @@ class DeletedNamesTest {
             for (Kind kind : Kind.values()) {
                 records += gateway.tenants
                         .records()
-                        .all(kind, (key, json) -> {})
+                        .all(kind, (_, _) -> {})
                         .toString()
                         .length();
             }
             int checkpoint = auditRecords().stream()
                     .filter(text -> text.contains("\"event\":\"checkpoint\""))
-                    .reduce((earlier, later) -> later)
+                    .reduce((_, later) -> later)
                     .orElseThrow()
                     .length();
             Sizes sizes = new Sizes(liveHeap(stage), records, registry.names().size(), checkpoint);

@@ -55,7 +55,7 @@ public final class TestGateway implements AutoCloseable {
         dependencies.clock = clock;
         dependencies.ticker = isClustered ? Ticker.systemTicker() : ticker;
         dependencies.storeDecorator = isClustered ? store -> store : this::withFreshness;
-        dependencies.recordDecorator = unused -> records;
+        dependencies.recordDecorator = _ -> records;
         dependencies.watchdogLimit = WATCHDOG_SECONDS;
         dependencies.consoleTiming = timing;
         dependencies.sampleInterval = Duration.ofDays(1); // A timer's samples would shift those that a test adds.
@@ -77,7 +77,7 @@ public final class TestGateway implements AutoCloseable {
                         .apply(
                                 TestNamespaces.toApply(TestNamespaces.documentOf(namespace)),
                                 NamespaceEditor.Step.STORE,
-                                (name, kind) -> List.of());
+                                (_, _) -> List.of());
             }
         } catch (ChangeRefusedException e) {
             throw new AssertionError(e);

@@ -69,7 +69,7 @@ final class Batch {
     }
 
     private boolean belongsToLastPart(Decision decision) {
-        return !parts.isEmpty() && parts.get(parts.size() - 1).namespace == decision.namespace();
+        return !parts.isEmpty() && parts.getLast().namespace == decision.namespace();
     }
 
     private void add(Decision decision) {
@@ -77,7 +77,7 @@ final class Batch {
             parts.add(new Part(decision.namespace(), decision.before()));
             rows++;
         }
-        Part part = parts.get(parts.size() - 1);
+        Part part = parts.getLast();
         part.entries.addAll(decision.entries());
         part.after = decision.after();
         part.hasChanges |= decision.hasChanges();

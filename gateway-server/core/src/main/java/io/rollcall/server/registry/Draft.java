@@ -160,7 +160,7 @@ public final class Draft {
     /** Replaces or deletes what is known about an expired member, and leaves its ID's entry in the node list as it is. */
     void replaceExpiredMember(NodeId id, @Nullable ExpiredMember member) {
         Optional<SessionEnd> last =
-                Optional.of(state.endedSessions().of(id).get(0).withMember(member));
+                Optional.of(state.endedSessions().of(id).getFirst().withMember(member));
         state.node(id).ifPresentOrElse(node -> put(node, last), () -> drop(id, last));
     }
 
@@ -206,7 +206,7 @@ public final class Draft {
      * watchers see a removal even if the node was no longer listed.
      */
     private void replaceDeparture(NodeId id, @Nullable Departure departure) {
-        SessionEnd last = state.endedSessions().of(id).get(0);
+        SessionEnd last = state.endedSessions().of(id).getFirst();
         drop(id, Optional.of(last.with(departure)));
     }
 

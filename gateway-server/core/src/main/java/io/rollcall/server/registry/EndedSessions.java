@@ -32,14 +32,15 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
      */
     EndedSessions plus(NodeId node, SessionEnd end) {
         PStack<SessionEnd> earlier = byNode.getOrDefault(node, ConsPStack.empty());
-        if (!earlier.isEmpty() && earlier.get(0).incarnation().equals(end.incarnation())) {
+        if (!earlier.isEmpty() && earlier.getFirst().incarnation().equals(end.incarnation())) {
             earlier = earlier.minus(0);
         } else if (!earlier.isEmpty()) {
             // To save memory, only a node's latest record keeps details such as the address. Reduce the previous record
             // to its incarnation and reason.
             earlier = earlier.with(
                     0,
-                    new SessionEnd(earlier.get(0).incarnation(), earlier.get(0).reason()));
+                    new SessionEnd(
+                            earlier.getFirst().incarnation(), earlier.getFirst().reason()));
         }
         PStack<SessionEnd> newestFirst = earlier.plus(end);
         int limit = limitPerNode(Math.max(1, byNode.size()));
@@ -65,7 +66,7 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
     private static Optional<Departure> latestDeparture(List<SessionEnd> newestFirst) {
         return newestFirst.isEmpty()
                 ? Optional.empty()
-                : Optional.ofNullable(newestFirst.get(0).departure());
+                : Optional.ofNullable(newestFirst.getFirst().departure());
     }
 
     /**

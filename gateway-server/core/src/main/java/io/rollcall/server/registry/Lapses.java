@@ -44,7 +44,7 @@ public record Lapses(Instant first, List<Instant> latest) {
     }
 
     public Instant last() {
-        return latest.get(latest.size() - 1);
+        return latest.getLast();
     }
 
     /**
@@ -55,10 +55,10 @@ public record Lapses(Instant first, List<Instant> latest) {
      * @param servingSince when the node last recovered
      */
     public Optional<Instant> faultEnd(Instant excusedUntil, Instant servingSince) {
-        if (latest.size() < LAPSES_PER_FAULT || !latest.get(0).isAfter(excusedUntil)) {
+        if (latest.size() < LAPSES_PER_FAULT || !latest.getFirst().isAfter(excusedUntil)) {
             return Optional.empty();
         }
-        Duration period = Duration.between(latest.get(0), last()).dividedBy(LAPSES_PER_FAULT - 1);
+        Duration period = Duration.between(latest.getFirst(), last()).dividedBy(LAPSES_PER_FAULT - 1);
         return Optional.of(servingSince.plus(Comparators.min(period.multipliedBy(2), MIN_STABLE_RUN)));
     }
 }

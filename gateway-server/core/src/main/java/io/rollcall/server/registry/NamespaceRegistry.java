@@ -203,7 +203,7 @@ public final class NamespaceRegistry {
         } else if (currentOwnership.hasLatestState()) {
             responder.run();
         } else {
-            currentOwnership.confirm().whenComplete((confirmed, failure) -> {
+            currentOwnership.confirm().whenComplete((_, failure) -> {
                 if (failure == null) {
                     responder.run();
                 } else {
@@ -224,8 +224,8 @@ public final class NamespaceRegistry {
         Draft draft = new Draft(committed);
         try {
             return Optional.of(command.decide(draft))
-                    .filter(reply -> draft.entries().isEmpty());
-        } catch (RefusedException e) {
+                    .filter(_ -> draft.entries().isEmpty());
+        } catch (RefusedException _) {
             return Optional.empty();
         }
     }

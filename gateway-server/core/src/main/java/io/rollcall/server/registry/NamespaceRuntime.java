@@ -23,6 +23,6 @@ public final class NamespaceRuntime {
     public <T> T get(Class<T> type, Supplier<T> create) {
         // Try Map.get first, because it never locks, whereas computeIfAbsent may. This method runs for every heartbeat.
         Object state = states.get(type);
-        return type.cast(state != null ? state : states.computeIfAbsent(type, absent -> create.get()));
+        return type.cast(state != null ? state : states.computeIfAbsent(type, _ -> create.get()));
     }
 }

@@ -136,7 +136,7 @@ public final class ReadBarrier {
      * @return a future with whether this gateway has caught up. The future never fails
      */
     public CompletableFuture<Boolean> beforeAnswering(long ownerRevision) {
-        return catchUp(ownerRevision).handle((state, timedOut) -> {
+        return catchUp(ownerRevision).handle((_, timedOut) -> {
             answeredRevision.accumulateAndGet(ownerRevision, Math::max);
             return timedOut == null;
         });
@@ -183,15 +183,15 @@ public final class ReadBarrier {
         timeout.limit(reached);
         add(revision, isUnverified, reached);
         CompletableFuture<NamespaceState> result =
-                reached.exceptionallyCompose(timedOut -> CompletableFuture.failedFuture(late.get()));
-        result.whenComplete((state, canceled) -> reached.cancel(false));
+                reached.exceptionallyCompose(_ -> CompletableFuture.failedFuture(late.get()));
+        result.whenComplete((_, _) -> reached.cancel(false));
         return result;
     }
 
     private void add(long revision, boolean isUnverified, CompletableFuture<NamespaceState> reached) {
         Waiter waiter = new Waiter(revision, waiterCount.incrementAndGet(), isUnverified, reached);
         waiters.add(waiter);
-        reached.whenComplete((state, failure) -> waiters.remove(waiter));
+        reached.whenComplete((_, _) -> waiters.remove(waiter));
         completeWaiters(); // The revision may have been applied just before the waiter was added.
     }
 

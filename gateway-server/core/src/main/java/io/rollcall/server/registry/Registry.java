@@ -75,10 +75,10 @@ public final class Registry implements AutoCloseable {
      */
     private final Map<Integer, Ownership> ownerships = new ConcurrentHashMap<>();
 
-    private volatile BiFunction<NamespaceName, Integer, Machine> machines = (namespace, node) -> Machine.UNKNOWN;
+    private volatile BiFunction<NamespaceName, Integer, Machine> machines = (_, _) -> Machine.UNKNOWN;
 
     /** See {@link #startAt}. Guarded by {@code this}. */
-    private ToLongFunction<NamespaceName> firstRevisions = name -> 0;
+    private ToLongFunction<NamespaceName> firstRevisions = _ -> 0;
 
     /**
      * Loads the store, passes its contents to the listeners, and starts the writer thread. If the store is not shared,
@@ -159,8 +159,7 @@ public final class Registry implements AutoCloseable {
             return;
         }
         List<LogEntry> currentHistory = history.isEmpty()
-                        || history.get(history.size() - 1).revision()
-                                == namespace.state().revision()
+                        || history.getLast().revision() == namespace.state().revision()
                 ? history
                 // Discard the history as outdated: another gateway committed changes after the history was loaded.
                 : List.of();
@@ -306,9 +305,9 @@ public final class Registry implements AutoCloseable {
         NamespaceRegistry namespace = getOrCreate(name);
         NamespaceState state = namespace.state().startedAs(branch);
         List<LogEntry> newEntries = unapplied(namespace, entries);
-        if (!newEntries.isEmpty() && newEntries.get(0).revision() > state.revision() + 1) {
+        if (!newEntries.isEmpty() && newEntries.getFirst().revision() > state.revision() + 1) {
             // These are the first changes of a new namespace that this gateway does not serve yet.
-            state = state.restartedAt(newEntries.get(0).revision() - 1, clock.instant());
+            state = state.restartedAt(newEntries.getFirst().revision() - 1, clock.instant());
         }
         for (LogEntry entry : newEntries) {
             state = entry.change().applyTo(state);

@@ -76,9 +76,9 @@ final class RegistryWriter implements AutoCloseable {
 
     private final ThreadHeartbeat heartbeat = new ThreadHeartbeat("registry-writer");
     private final Thread thread = new Thread(this::run, heartbeat.name());
-    private volatile Predicate<CallIdentity> isRevoked = identity -> false;
+    private volatile Predicate<CallIdentity> isRevoked = _ -> false;
     private volatile Tenants tenants = new Tenants();
-    private volatile Predicate<NamespaceName> isClosing = name -> false;
+    private volatile Predicate<NamespaceName> isClosing = _ -> false;
     private volatile boolean isClosed;
     /**
      * Set once the writer thread has stopped reading the {@code ready} queue. From then on, a thread that adds a
@@ -173,7 +173,7 @@ final class RegistryWriter implements AutoCloseable {
             heartbeat.beat();
             try {
                 turn(IDLE_MILLIS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 log.warn("the registry writer was interrupted; it will finish the queued commands and then stop");
                 isClosed = true;
             }
@@ -235,8 +235,8 @@ final class RegistryWriter implements AutoCloseable {
         List<Batch> remaining = new ArrayList<>(Batch.pack(decisions, store.limits()));
         try {
             while (!remaining.isEmpty()) {
-                commitAndApply(remaining.get(0));
-                remaining.remove(0);
+                commitAndApply(remaining.getFirst());
+                remaining.removeFirst();
             }
         } catch (RefusedException refused) {
             remaining.stream().filter(batch -> batch != inDoubt).forEach(batch -> refuse(batch, refused));

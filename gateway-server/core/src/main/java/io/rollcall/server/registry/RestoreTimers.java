@@ -76,7 +76,7 @@ public final class RestoreTimers {
     public synchronized Optional<RecordRestoreOutlook> changedOutlook(
             Restored restored, boolean mayForget, LongFunction<Duration> service, Instant now) {
         Optional<Duration> left = restored.refused().stream()
-                .filter(node -> mayForget)
+                .filter(_ -> mayForget)
                 .map(node -> untilForgotten(node, service))
                 .max(Comparator.naturalOrder());
         boolean hasWaitingNode = turnedAwayAt != null;

@@ -28,7 +28,7 @@ public final class StoreHealth {
     private final Ticker ticker;
     private volatile @Nullable Failure failure;
     private volatile @Nullable Long attemptStartNanos;
-    private volatile LongConsumer commitListener = nanos -> {};
+    private volatile LongConsumer commitListener = _ -> {};
     private long failedAtNanos;
 
     /**

@@ -35,7 +35,7 @@ public final class DamagedRecords implements RecordStore {
     private final Map<NamespaceName, Map<String, Change>> removals = new ConcurrentHashMap<>();
     private final Map<NamespaceName, String> problems = new ConcurrentHashMap<>();
     private final Map<RecordId, String> gatewayWide = new ConcurrentHashMap<>();
-    private volatile BiConsumer<NamespaceName, String> onQuarantine = (namespace, problem) -> {};
+    private volatile BiConsumer<NamespaceName, String> onQuarantine = (_, _) -> {};
 
     private record RecordId(Kind kind, String key) {}
 
@@ -50,10 +50,10 @@ public final class DamagedRecords implements RecordStore {
             return true;
         }
         Optional<NamespaceName> namespace =
-                NamespaceName.parse(key.split("/", 2)[0]).filter(name -> kind.belongsToNamespace());
+                NamespaceName.parse(key.split("/", 2)[0]).filter(_ -> kind.belongsToNamespace());
         namespace.ifPresent(name -> {
             String problem = "the " + kind + " record '" + Printable.line(key) + "' cannot be read";
-            removals.computeIfAbsent(name, same -> new ConcurrentHashMap<>())
+            removals.computeIfAbsent(name, _ -> new ConcurrentHashMap<>())
                     .put(kind + "/" + key, new Change(kind, key, json, null));
             report(name, problem);
             onQuarantine.accept(name, problem);
@@ -87,7 +87,7 @@ public final class DamagedRecords implements RecordStore {
      * unreadable, the code that parses it reports the record again.
      */
     private void forgetIfReplaced(Kind kind, String key, @Nullable String latest) {
-        gatewayWide.computeIfPresent(new RecordId(kind, key), (id, damaged) -> damaged.equals(latest) ? damaged : null);
+        gatewayWide.computeIfPresent(new RecordId(kind, key), (_, damaged) -> damaged.equals(latest) ? damaged : null);
     }
 
     /**

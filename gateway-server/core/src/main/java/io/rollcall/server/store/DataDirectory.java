@@ -198,7 +198,7 @@ public final class DataDirectory implements AutoCloseable {
     private static boolean tryLock(FileChannel lockFile) throws IOException {
         try {
             return lockFile.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             return false; // already locked by this process
         }
     }

@@ -37,7 +37,7 @@ public final class RecordSet {
         String value = json.get(kind.name(), key);
         try {
             return value == null ? Optional.empty() : Optional.of(StoredRecords.fromJson(kind, value, type));
-        } catch (IOException e) {
+        } catch (IOException _) {
             damaged.add(kind + " record " + key);
             return Optional.empty();
         }

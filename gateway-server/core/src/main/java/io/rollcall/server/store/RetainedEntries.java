@@ -30,7 +30,7 @@ public final class RetainedEntries {
      * @return the revision of the oldest retained entry
      */
     public long add(List<LogEntry> entries, ToIntFunction<LogEntry> size) {
-        next = entries.get(0).revision();
+        next = entries.getFirst().revision();
         entries.forEach(entry -> add(size.applyAsInt(entry)));
         while (sizes.size() > RegistryStore.RETAINED_ENTRIES || bytes > RegistryStore.RETAINED_BYTES) {
             bytes -= sizes.removeFirst();

@@ -145,7 +145,7 @@ public record TenantPart(
         Optional<Authorities> authorities = keyFile.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Authorities(MasterKey.load(keyFile.get()), base.clock()));
-        StoredRecords.Listener<NamespaceRecord> listener = (record, before, after) -> {
+        StoredRecords.Listener<NamespaceRecord> listener = (record, before, _) -> {
             if (before != null && before.issued() != null) {
                 authorities.ifPresent(Authorities::clearCache);
             }

@@ -28,8 +28,8 @@ class BatchTest {
     BatchTest() {
         for (String name : List.of("alpha", "beta")) {
             NamespaceState state = NamespaceState.empty(Instant.EPOCH);
-            NamespaceRegistry namespace = new NamespaceRegistry(
-                    new NamespaceName(name), state, woken -> {}, ReadBarrier.Timeout.THREE_SECONDS);
+            NamespaceRegistry namespace =
+                    new NamespaceRegistry(new NamespaceName(name), state, _ -> {}, ReadBarrier.Timeout.THREE_SECONDS);
             for (int node = 1; node <= NODES; node++) {
                 Decision decision = Decision.of(namespace, pending(Registrations.command(node, node)), state);
                 decisions.add(decision);
@@ -103,14 +103,14 @@ class BatchTest {
     @Test
     void aCommitInOneNamespace_doesNotConfirmOwnershipOfAnother() {
         NamespaceState empty = NamespaceState.empty(Instant.EPOCH);
-        NamespaceRegistry other = new NamespaceRegistry(
-                new NamespaceName("gamma"), empty, woken -> {}, ReadBarrier.Timeout.THREE_SECONDS);
+        NamespaceRegistry other =
+                new NamespaceRegistry(new NamespaceName("gamma"), empty, _ -> {}, ReadBarrier.Timeout.THREE_SECONDS);
         TestOwnership ownership = new TestOwnership(Duration.ZERO);
         other.setOwnership(ownership);
         Pending<?> removal = pending(Registrations.removal(1, 1));
         decisions.add(Decision.of(other, removal, empty));
 
-        Batch.pack(decisions, Limits.NONE).get(0).reply();
+        Batch.pack(decisions, Limits.NONE).getFirst().reply();
         assertThat(removal.reply()).isNotDone();
         ownership.confirmed().complete(null);
         assertThat(removal.reply()).isCompleted();

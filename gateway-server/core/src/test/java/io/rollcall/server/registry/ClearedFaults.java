@@ -91,7 +91,7 @@ final class ClearedFaults extends HealthHistory {
             play(verb + " " + number);
             steps.add(verb + " " + number);
             return true;
-        } catch (RefusedException e) {
+        } catch (RefusedException _) {
             return false; // A refused command changes nothing.
         }
     }

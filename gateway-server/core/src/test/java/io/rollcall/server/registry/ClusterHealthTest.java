@@ -229,7 +229,7 @@ class ClusterHealthTest extends HealthHistory {
             String history, BootstrapPolicy policy, boolean names) {
         play(history);
 
-        Issue issue = issues(policy, alpha.now, alpha.now).get(0);
+        Issue issue = issues(policy, alpha.now, alpha.now).getFirst();
 
         assertThat(issue.remedy().contains("--bootstrap-policy when-empty")).isEqualTo(names);
         assertThat(issue.remedy()).doesNotContain("awaited nodes");
@@ -259,7 +259,7 @@ class ClusterHealthTest extends HealthHistory {
             torchrun 2, lead 1, crash 2         | host     | program's output, node evict
             """)
     void theAdvice_fitsTheKindOfCluster_andWhereItRuns(String history, String place, @Nullable String expected) {
-        Optional<Machine.Pod> pod = Optional.of(new Machine.Pod("shop", "db-2")).filter(it -> place.equals("pod"));
+        Optional<Machine.Pod> pod = Optional.of(new Machine.Pod("shop", "db-2")).filter(_ -> place.equals("pod"));
         machine = new Machine(!place.equals("external"), false, pod);
         String phrases = "lost its quorum, has a quorum, journalctl, kubectl describe, kubectl logs, program's output,"
                 + " volume recover, most advanced, backup, StatefulSet, join-token, node revoke, node remove,"
@@ -268,7 +268,7 @@ class ClusterHealthTest extends HealthHistory {
         play(history);
 
         assertThat(Splitter.on(", ").split(phrases))
-                .filteredOn(issues().get(0).toString()::contains)
+                .filteredOn(issues().getFirst().toString()::contains)
                 .containsExactlyInAnyOrder(expected == null ? new String[0] : expected.split(", "));
     }
 
@@ -289,7 +289,7 @@ class ClusterHealthTest extends HealthHistory {
             String history, boolean hasLostQuorum, boolean hasOrder) {
         play(history);
 
-        Issue issue = issues().get(0);
+        Issue issue = issues().getFirst();
 
         assertThat(issue.summary().contains("lost its quorum")).isEqualTo(hasLostQuorum);
         assertThat(issue.remedy().contains("whose disks are intact")).isEqualTo(hasOrder);
@@ -307,7 +307,7 @@ class ClusterHealthTest extends HealthHistory {
     void theAdviceToRejoin_needsALaterEpoch_andAReadyMember(String history, boolean isAdvised) {
         play(history);
 
-        Issue issue = issues().get(0);
+        Issue issue = issues().getFirst();
 
         assertThat(issue.lastResort().contains("volume rejoin")).isEqualTo(isAdvised);
         assertThat(issue.remedy()).doesNotContain("volume rejoin");
@@ -382,7 +382,7 @@ class ClusterHealthTest extends HealthHistory {
                 .isEqualTo(history.startsWith("memory"));
         // An issue mentions the bootstrap policy in its remedy, so its last resort omits it.
         assertThat(phrases)
-                .filteredOn(issues().get(0).lastResort()::contains)
+                .filteredOn(issues().getFirst().lastResort()::contains)
                 .containsExactly(expected.replace(", when-empty", ""));
     }
 
@@ -407,7 +407,7 @@ class ClusterHealthTest extends HealthHistory {
         Instant first = play("etcd 3, crash 3").since().orElseThrow();
         for (String step : List.of("join 3", "crash 3", "join 3, ready 3, wait 60, crash 3", "forget 3")) {
             assertThat(play(step).since()).as(step).contains(first);
-            assertThat(issues().get(0).message()).isEqualTo("status 137");
+            assertThat(issues().getFirst().message()).isEqualTo("status 137");
         }
         assertThat(play("join 3, ready 3, wait 900, crash 3").since()).contains(alpha.now);
         assertThat(play("join 3, ready 3, stop 2").since()).contains(alpha.now);
@@ -569,8 +569,9 @@ class ClusterHealthTest extends HealthHistory {
     void theAdviceForSeveralNodes_listsThem_butItsCommandHasAPlaceholder() {
         play("memory 6, expire 2 3 4 5 6");
 
-        assertThat(issues().get(0).lastResort()).contains("'rollcall node evict alpha ID'", "if it is still running");
-        assertThat(issues().get(0).remedy()).endsWith("the affected IDs are 2, 3, 4, 5, 6");
+        assertThat(issues().getFirst().lastResort())
+                .contains("'rollcall node evict alpha ID'", "if it is still running");
+        assertThat(issues().getFirst().remedy()).endsWith("the affected IDs are 2, 3, 4, 5, 6");
     }
 
     @Test
@@ -654,6 +655,6 @@ class ClusterHealthTest extends HealthHistory {
     }
 
     private List<Issue> issues(BootstrapPolicy policy, Instant lastSeen, Instant now) {
-        return new ClusterIssues(new NamespaceName("alpha"), health(), policy, node -> lastSeen, now).find(Set.of());
+        return new ClusterIssues(new NamespaceName("alpha"), health(), policy, _ -> lastSeen, now).find(Set.of());
     }
 }

@@ -25,7 +25,7 @@ class DecisionTest {
     private final NamespaceRegistry alpha = new NamespaceRegistry(
             new NamespaceName("alpha"),
             NamespaceState.empty(Instant.EPOCH),
-            woken -> {},
+            _ -> {},
             ReadBarrier.Timeout.THREE_SECONDS);
 
     private Decision reset() {
@@ -83,11 +83,11 @@ class DecisionTest {
     void b4_entriesThatChangeNoNode_stayInOnePart() {
         for (int rows = 3; rows < 12; rows++) {
             List<Decision> parts = reset().splitToFit(new Limits(rows, Long.MAX_VALUE));
-            List<LogEntry> last = parts.get(parts.size() - 1).entries();
+            List<LogEntry> last = parts.getLast().entries();
             assertThat(last.stream().filter(entry -> entry.rows() == 0))
                     .as("the epoch change and the leader change")
                     .hasSize(2);
-            assertThat(last.get(0).rows()).isPositive();
+            assertThat(last.getFirst().rows()).isPositive();
         }
     }
 
@@ -131,10 +131,10 @@ class DecisionTest {
     @Test
     void theCaller_getsItsReplyAfterTheLastPart() {
         List<Decision> parts = reset().splitToFit(new Limits(100, Long.MAX_VALUE));
-        CompletableFuture<?> reply = parts.get(0).command().reply();
+        CompletableFuture<?> reply = parts.getFirst().command().reply();
         parts.subList(0, parts.size() - 1).forEach(part -> part.responder().run());
         assertThat(reply).isNotDone();
-        parts.get(parts.size() - 1).responder().run();
+        parts.getLast().responder().run();
         assertThat(reply).isCompleted();
     }
 

@@ -31,7 +31,7 @@ class ErasureTest {
                 List.of(),
                 Clock.fixed(NOW, ZoneOffset.UTC),
                 () -> 0,
-                wait -> {});
+                _ -> {});
         store.follower().promoted(0, Ownership.PERMANENT);
         registry.turn();
         alpha = registry.of(ALPHA);
@@ -114,7 +114,7 @@ class ErasureTest {
     @Test
     void i1_dataFromBeforeTheFirstRevision_isNotServed_andIsDiscardedWhenTheStoreHasForgottenIt() throws Exception {
         registry.unserve(ALPHA);
-        registry.startAt(name -> 100);
+        registry.startAt(_ -> 100);
         registry.serve(ALPHA);
         assertThat(registry.find(ALPHA)).isEmpty();
 

@@ -39,13 +39,13 @@ abstract class HealthHistory {
     ClusterHealth play(String history) {
         for (String step : Splitter.on(", ").split(history)) {
             List<String> words = Splitter.on(' ').splitToList(step);
-            words.stream().skip(1).forEach(number -> apply(words.get(0), Integer.parseInt(number)));
+            words.stream().skip(1).forEach(number -> apply(words.getFirst(), Integer.parseInt(number)));
         }
         return health();
     }
 
     ClusterHealth health() {
-        return new ClusterHealth(alpha.state(), true, node -> machine, alpha.now);
+        return new ClusterHealth(alpha.state(), true, _ -> machine, alpha.now);
     }
 
     private void apply(String verb, int node) {

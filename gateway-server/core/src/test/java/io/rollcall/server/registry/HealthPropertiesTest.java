@@ -117,7 +117,7 @@ class HealthPropertiesTest {
                 play(step);
                 steps.add(step);
                 return true;
-            } catch (RefusedException e) {
+            } catch (RefusedException _) {
                 return false; // A refused command changes nothing.
             }
         }

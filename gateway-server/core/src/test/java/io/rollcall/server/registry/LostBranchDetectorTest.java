@@ -23,7 +23,7 @@ class LostBranchDetectorTest {
 
     private final AtomicLong now = new AtomicLong();
     private final AtomicInteger alarmNotifications = new AtomicInteger();
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), subject -> alarmNotifications.incrementAndGet());
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), _ -> alarmNotifications.incrementAndGet());
     private final LostBranchDetector detector = new LostBranchDetector(alarms, now::get);
     private final NamespaceState state = stateAt(20);
 

@@ -98,7 +98,7 @@ interface ModelCommand {
             Duration connected = TestSettings.TIMING.nodeTimeout().minusMillis(hasWaited ? 0 : 1);
             NamespaceState before = server.state();
             long probeId = EpochWait.in(before, BootstrapPolicy.WHEN_EMPTY)
-                    .filter(wait -> hasProbed)
+                    .filter(_ -> hasProbed)
                     .map(Waits::probeId)
                     .orElse(0L);
             try {

@@ -46,7 +46,7 @@ class NamespaceRegistryTest {
     @Test
     void aRateLimitedCommand_countsAsMuchMemoryAsTheCommandThatItWraps() {
         var refusal = Optional.of(Refusal.RATE_EXCEEDED.because("too many writes"));
-        assertThat(RateLimitedCommand.wrapIfLimited(refusal, new SizedCommand(16_384), reply -> true)
+        assertThat(RateLimitedCommand.wrapIfLimited(refusal, new SizedCommand(16_384), _ -> true)
                         .estimatedBytes())
                 .isEqualTo(16_384);
     }

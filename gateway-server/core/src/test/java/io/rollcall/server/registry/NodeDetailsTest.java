@@ -65,7 +65,7 @@ class NodeDetailsTest {
         assertThat(received(note).metadata())
                 .isEqualTo(received(note).metadata())
                 .isNotSameAs(received(note).metadata());
-        Map<String, String> large = IntStream.range(0, 17).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v"));
+        Map<String, String> large = IntStream.range(0, 17).boxed().collect(Collectors.toMap(i -> "k" + i, _ -> "v"));
         assertThat(new NodeDetails("10.0.0.1", 5000, List.of(), large).metadata())
                 .isNotSameAs(new NodeDetails("10.0.0.1", 5000, List.of(), large).metadata());
     }

@@ -121,8 +121,7 @@ class NodeMapTest {
             before = before.plus(node(id, id));
         }
         before.leaves()
-                .forEach(leaf ->
-                        leaf.<String>derived(none -> "from " + leaf.get(0).id()));
+                .forEach(leaf -> leaf.<String>derived(_ -> "from " + leaf.get(0).id()));
         NodeMap after = before.plus(node(70, 1_000));
         List<String> found = new ArrayList<>();
         after.leaves()

@@ -135,7 +135,7 @@ class NodeQueryTest {
                         .isEqualTo(
                                 expected.isEmpty()
                                         ? NodeId.NONE
-                                        : expected.get(expected.size() - 1).id().value());
+                                        : expected.getLast().id().value());
                 assertThat(found.examined()).isEqualTo(expectedExamined(all, matching, after, limit));
             }
         }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the reads of a standby whose copy of the namespace is at revision 0. */
 class ReadBarrierTest {
     private final List<CompletableFuture<?>> waits = new ArrayList<>();
-    private final NamespaceRegistry alpha = new NamespaceRegistry(
-            new NamespaceName("alpha"), NamespaceState.empty(Instant.EPOCH), woken -> {}, waits::add);
+    private final NamespaceRegistry alpha =
+            new NamespaceRegistry(new NamespaceName("alpha"), NamespaceState.empty(Instant.EPOCH), _ -> {}, waits::add);
     private final ReadBarrier barrier = alpha.barrier();
 
     @Test
@@ -92,7 +92,7 @@ class ReadBarrierTest {
             return 0;
         });
         assertRevision(lost, 0);
-        assertThat(late.get(0)).isNotDone();
+        assertThat(late.getFirst()).isNotDone();
     }
 
     @Test

@@ -484,7 +484,7 @@ final class RegistryModel {
     }
 
     List<Session> endedOf(int node) {
-        return ended.computeIfAbsent(node, key -> new ArrayList<>());
+        return ended.computeIfAbsent(node, _ -> new ArrayList<>());
     }
 
     private boolean isLive(Session session) {
@@ -507,7 +507,7 @@ final class RegistryModel {
         List<Session> sessions = endedOf(session.node);
         sessions.add(session);
         if (sessions.size() > RETAINED_SESSIONS) {
-            sessions.remove(0);
+            sessions.removeFirst();
         }
         vacate(session);
         if (isJoiningHolder(session)) {

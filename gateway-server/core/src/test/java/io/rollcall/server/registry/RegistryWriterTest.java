@@ -117,7 +117,7 @@ class RegistryWriterTest {
 
     @Test
     void anErrorInAListener_doesNotPreventTheReply() throws Exception {
-        RegistryListener crashingListener = (namespace, after, entries) -> {
+        RegistryListener crashingListener = (_, _, _) -> {
             throw new StackOverflowError("in a test");
         };
         try (Registry registry = Registry.open(
@@ -231,7 +231,7 @@ class RegistryWriterTest {
 
         stepped.turn();
         assertThat(team).allMatch(name -> registry.of(name).state().liveCount() > 0);
-        IntStream.range(0, 80).forEach(turn -> stepped.turn());
+        IntStream.range(0, 80).forEach(_ -> stepped.turn());
         assertThat(all).allMatch(name -> registry.of(name).state().liveCount() == 70);
     }
 

@@ -154,7 +154,7 @@ class RunsTest {
                         new NamespaceName("alpha"),
                         health(),
                         alpha.policy,
-                        node -> alpha.now,
+                        _ -> alpha.now,
                         alpha.now.plus(Duration.ofDays(1)))
                 .find(Set.of());
     }

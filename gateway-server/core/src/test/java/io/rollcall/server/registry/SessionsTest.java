@@ -89,7 +89,7 @@ class SessionsTest {
     @Test
     void anImplicitSession_isNumberedByItsFirstRevision() {
         assertThat(alpha.register(1, 0).node().session().incarnation())
-                .isEqualTo(new Incarnation(alpha.history().get(0).revision(), true));
+                .isEqualTo(new Incarnation(alpha.history().getFirst().revision(), true));
         long before = alpha.state().revision();
         assertThat(alpha.register(2, 0).node().session().incarnation()).isEqualTo(new Incarnation(before + 1, true));
     }

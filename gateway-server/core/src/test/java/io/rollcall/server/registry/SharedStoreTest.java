@@ -178,7 +178,7 @@ class SharedStoreTest {
         store.branch = 8;
         store.follower().promoted(0, Ownership.PERMANENT);
         await().until(registry::ownsAnySlot);
-        assertThat(revision()).isEqualTo(entries.get(entries.size() - 1).revision());
+        assertThat(revision()).isEqualTo(entries.getLast().revision());
         assertThat(listener.events)
                 .containsExactly(entries.size() + " to " + revision(), "promoted at " + revision() + " on branch 8");
         assertThat(registry.of(ALPHA).state().branch()).isEqualTo(99);
@@ -227,7 +227,7 @@ class SharedStoreTest {
     @Tag("e2e")
     void w1_aReader_neverGetsAnOlderStateThanItHasSeen() throws Exception {
         List<LogEntry> entries = entriesFromAnotherGateway(1, 2);
-        long seen = entries.get(entries.size() - 1).revision();
+        long seen = entries.getLast().revision();
         // The clock of this registry does not advance, so the read cannot time out before the commit arrives.
         SharedStore standbyStore = new SharedStore();
         SteppedRegistry standby =
@@ -416,7 +416,7 @@ class SharedStoreTest {
         long revision = revision();
         store.outcome = true;
         assertThat(await().ignoreExceptions()
-                        .until(() -> register(2, 2).get(), reply -> true)
+                        .until(() -> register(2, 2).get(), _ -> true)
                         .isNew())
                 .isTrue();
         assertThat(listener.events.stream().filter(event -> event.endsWith("to " + revision)))

@@ -143,7 +143,7 @@ class SuccessorsTest extends HealthHistory {
         ClusterHealth cluster = play(history);
 
         List<Issue> issues = new ClusterIssues(
-                        new NamespaceName("alpha"), cluster, alpha.policy, node -> alpha.now, alpha.now)
+                        new NamespaceName("alpha"), cluster, alpha.policy, _ -> alpha.now, alpha.now)
                 .find(Set.of());
 
         assertThat(issues).singleElement().satisfies(issue -> {

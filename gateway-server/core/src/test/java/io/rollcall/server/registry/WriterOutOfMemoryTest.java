@@ -106,7 +106,7 @@ class WriterOutOfMemoryTest {
                 new Store(),
                 new Sink(),
                 List.of(ALPHA),
-                List.of((namespace, after, entries) -> maybeFail("listener")),
+                List.of((_, _, _) -> maybeFail("listener")),
                 Clock.systemUTC(),
                 System::nanoTime);
     }

@@ -121,7 +121,7 @@ public final class EtcdProcess implements AutoCloseable {
     /** Runs {@code etcdctl} against the first member, as an operator would, and returns its output. */
     public String ctl(String... arguments) throws IOException, InterruptedException {
         List<String> command =
-                new ArrayList<>(List.of(Tool.ETCDCTL.path(), "--endpoints=" + members.get(0).clientAddress));
+                new ArrayList<>(List.of(Tool.ETCDCTL.path(), "--endpoints=" + members.getFirst().clientAddress));
         command.addAll(ctlOptions);
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -226,7 +226,7 @@ public final class EtcdProcess implements AutoCloseable {
         return members.stream()
                 .filter(member -> statuses.stream()
                         .map(line -> List.of(line.split(", ", -1)))
-                        .anyMatch(columns -> columns.get(0).endsWith("/" + member.clientAddress)
+                        .anyMatch(columns -> columns.getFirst().endsWith("/" + member.clientAddress)
                                 && columns.get(4).equals("true")))
                 .findFirst()
                 .orElseThrow();

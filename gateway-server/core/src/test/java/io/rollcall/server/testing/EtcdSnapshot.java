@@ -41,7 +41,7 @@ public final class EtcdSnapshot {
      */
     public void restoreWithBump(boolean markCompacted) throws IOException, InterruptedException {
         long bump = touch(etcd) + 50;
-        EtcdProcess.Member member = etcd.members().get(0);
+        EtcdProcess.Member member = etcd.members().getFirst();
         member.kill();
         MoreFiles.deleteRecursively(directory.resolve("m0"), RecursiveDeleteOption.ALLOW_INSECURE);
 

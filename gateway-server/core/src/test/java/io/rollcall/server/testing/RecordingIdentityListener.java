@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 public final class RecordingIdentityListener implements IdentityListener, RefusalListener {
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final List<CallIdentity> identities = new CopyOnWriteArrayList<>();
-    private volatile Consumer<HandshakeFailure> onHandshakeFailed = failure -> {};
+    private volatile Consumer<HandshakeFailure> onHandshakeFailed = _ -> {};
 
     /** Sets an action that runs on the event loop after each failed handshake. */
     public void onHandshakeFailed(Consumer<HandshakeFailure> action) {

@@ -99,7 +99,7 @@ public final class TestNodePort implements AutoCloseable {
                 policies,
                 TestQuotas.unlimitedBudget(),
                 clock,
-                new Alarms(clock, subject -> {}),
+                new Alarms(clock, _ -> {}),
                 listener,
                 background,
                 background);
@@ -155,7 +155,7 @@ public final class TestNodePort implements AutoCloseable {
                         List.of(
                                 new RefusalInterceptor(
                                         RandomGenerator.getDefault(),
-                                        new RefusalThrottle(connection -> "", System::nanoTime, background),
+                                        new RefusalThrottle(_ -> "", System::nanoTime, background),
                                         listener,
                                         sockets.replyBudget()),
                                 new IdentityInterceptor(authenticator, permissions::credentials),

@@ -56,7 +56,7 @@ public final class CrashingGateway {
         CrashingGateway crash = new CrashingGateway(Point.valueOf(spec[0]), Integer.parseInt(spec[1]));
         Dependencies dependencies = new Dependencies();
         dependencies.storeDecorator = store -> crash.new CrashingStore(store);
-        dependencies.extraListeners = List.of((namespace, after, entries) -> crash.crashIfDue(Point.BEFORE_REPLY));
+        dependencies.extraListeners = List.of((_, _, _) -> crash.crashIfDue(Point.BEFORE_REPLY));
         Serve.run(arguments, config -> Gateway.start(config, dependencies));
     }
 

@@ -137,7 +137,7 @@ class AdminApiIT {
                         token.secret().orElseThrow().value(),
                         new JoinTokenFacade(backend.admin())
                                 .all("schemas")
-                                .get(0)
+                                .getFirst()
                                 .secretHash(),
                         backend.admin()
                                 .managed("schemas")
@@ -257,7 +257,7 @@ class AdminApiIT {
     /** @param source the namespace whose join token or epoch the request names */
     private Response send(ApiClient client, String route, String namespace, String source) throws Exception {
         String id = route.contains("join-tokens")
-                ? new JoinTokenFacade(backend.admin()).all(source).get(0).id()
+                ? new JoinTokenFacade(backend.admin()).all(source).getFirst().id()
                 : "1";
         String request = route.replace("{name}", namespace)
                 .replace("{id}", id)
@@ -311,7 +311,7 @@ class AdminApiIT {
         assertThat(new EnrollmentClient("shop").enroll(gateway, token).identity())
                 .isEqualTo("node/0");
         JsonNode reader =
-                cli.ok("join-token create shop --reader prom --json").json().get(0);
+                cli.ok("join-token create shop --reader prom --json").json().getFirst();
         assertThat(new EnrollmentClient("shop")
                         .enroll(gateway, JoinToken.parse(reader.get("token").asText()))
                         .identity())

@@ -189,8 +189,8 @@ class BothFormsIT {
 
     /** Moves the nodes out of a watch's view, so that they are compared like those of a list. */
     private static void separateNodesOfView(List<JsonNode> lines) {
-        if (!lines.isEmpty() && lines.get(0).has("event")) {
-            ((ObjectNode) lines.get(0)).remove("nodes").forEach(lines::add);
+        if (!lines.isEmpty() && lines.getFirst().has("event")) {
+            ((ObjectNode) lines.getFirst()).remove("nodes").forEach(lines::add);
         }
     }
 

@@ -212,7 +212,10 @@ class IncidentsIT {
     }
 
     private static JsonNode revision(OperatedCluster cluster) throws IOException {
-        return cluster.asAdministrator("status NAMESPACE --json").json().get(0).required("revision");
+        return cluster.asAdministrator("status NAMESPACE --json")
+                .json()
+                .getFirst()
+                .required("revision");
     }
 
     private static Instant time(JsonNode incident, String field) {

@@ -188,7 +188,7 @@ class ProvisioningIT {
             assertThat(admin.ok("cluster leader " + name).out()).matches("node 1 at \\S+, term 7\n");
             assertThat(admin.ok("cluster leader " + name + " --json")
                             .json()
-                            .get(0)
+                            .getFirst()
                             .at("/leader/node_id")
                             .asInt())
                     .isEqualTo(1);

@@ -296,7 +296,7 @@ class StatusCommandIT {
                         .credentials(NodeCredentials.fromDirectory(cluster.operator))
                         .build();
                 ClusterWatch watch = client.watch()) {
-            ClusterView before = watch.awaitView(view -> true, JvmSetup.TIMEOUT);
+            ClusterView before = watch.awaitView(_ -> true, JvmSetup.TIMEOUT);
 
             cluster.admin.ok("node revoke " + cluster.name + " 2 --yes");
 
@@ -331,8 +331,8 @@ class StatusCommandIT {
     void aWait_endsOnTime_ifTheGatewayIsDownOrFrozen() throws Exception {
         gateway.close();
         assertWaitsEndOnTime();
-        try (ServerSocket nodePort = new ServerSocket(gateway.port());
-                ServerSocket console =
+        try (ServerSocket _ = new ServerSocket(gateway.port());
+                ServerSocket _ =
                         new ServerSocket(URI.create(gateway.consoleUrl()).getPort())) {
             assertWaitsEndOnTime();
         }

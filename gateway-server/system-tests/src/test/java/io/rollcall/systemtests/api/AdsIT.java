@@ -65,8 +65,8 @@ class AdsIT {
         gateway = files.gateway(dir)
                 .options("--node-timeout", "1d", "--suspect-after", "1d")
                 .start();
-        register(1, SECRETS.get(0), 6661);
-        register(ALPHA_LEADER, SECRETS.get(0), 6662);
+        register(1, SECRETS.getFirst(), 6661);
+        register(ALPHA_LEADER, SECRETS.getFirst(), 6662);
         try (MemberChannel node = channel(files.alpha.node(ALPHA_LEADER))) {
             var reply = GatewayServiceGrpc.newBlockingStub(node.channel())
                     .updateLeader(UpdateLeaderRequest.newBuilder()
@@ -188,7 +188,7 @@ class AdsIT {
                         .next();
                 assertThat(text(response)).doesNotContain(SECRETS);
             }
-            register(4, SECRETS.get(0), 6664);
+            register(4, SECRETS.getFirst(), 6664);
             remove(4);
             assertThat(client.next(50))
                     .as("changes in alpha must not cause an update for a client of beta")

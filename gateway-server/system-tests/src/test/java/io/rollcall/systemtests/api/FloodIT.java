@@ -334,7 +334,7 @@ class FloodIT {
      */
     private static List<Long> measureLatencies(List<Bystander> nodes, Duration time)
             throws ExecutionException, InterruptedException {
-        Thread.sleep(time.toMillis());
+        Thread.sleep(time);
         List<Long> latencyMicros = new ArrayList<>();
         for (Bystander node : nodes) {
             node.drainTo(latencyMicros);

@@ -185,8 +185,8 @@ final class HeldStreams implements AutoCloseable {
 
     /** Closes the newest connection if it has no stream, because the gateway may have refused it. */
     void dropIdleConnection() throws IOException {
-        if (connections.get(connections.size() - 1).open.isEmpty()) {
-            connections.remove(connections.size() - 1).wire.close();
+        if (connections.getLast().open.isEmpty()) {
+            connections.removeLast().wire.close();
         }
     }
 

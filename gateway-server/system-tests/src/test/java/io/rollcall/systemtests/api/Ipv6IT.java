@@ -72,7 +72,7 @@ class Ipv6IT {
             assertThat(nodes(legacy.channel()))
                     .extracting(NodeInfo::getIpAddress)
                     .containsExactly("::1", "fd00::7");
-            Node self = client.nodes().nodes().get(0);
+            Node self = client.nodes().nodes().getFirst();
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(self.host(), self.port()));
             }

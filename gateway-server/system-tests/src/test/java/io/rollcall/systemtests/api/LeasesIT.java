@@ -557,11 +557,11 @@ class LeasesIT {
         }
 
         List<Node> nodes() {
-            return clients.get(0).nodes().nodes();
+            return clients.getFirst().nodes().nodes();
         }
 
         long revision() {
-            return clients.get(0).nodes().revision().number();
+            return clients.getFirst().nodes().revision().number();
         }
 
         /** Waits until the gateway has received a new heartbeat from each node. */

@@ -49,7 +49,7 @@ class MetricsIT {
                                 .heartbeat(heartbeat))
                         .isInstanceOf(StatusRuntimeException.class);
                 ServedMethods.ServedMethod register =
-                        ServedMethods.of(channel.channel()).get(0);
+                        ServedMethods.of(channel.channel()).getFirst();
                 ServedMethods.ServedMethod unknownMethod =
                         new ServedMethods.ServedMethod("no.Such/Method", register.descriptor());
                 assertThat(AnyCall.start(channel.channel(), unknownMethod, unknownMethod.emptyRequest())

@@ -112,13 +112,13 @@ class SmallTenantIT {
         }
         takeEverything.execute();
         for (int id = 1; id <= count; id++) {
-            try (MemberChannel old = nodes.remove(0)) {
+            try (MemberChannel old = nodes.removeFirst()) {
                 NodeCalls.leave(old, id, request -> request.setIncarnation(1));
             }
             takeEverything.execute();
             nodes.add(register(NodeCalls.node(gateway, id), id, 2));
         }
-        assertThat(NodeCalls.listed(nodes.get(0))).hasSize(count);
+        assertThat(NodeCalls.listed(nodes.getFirst())).hasSize(count);
     }
 
     private static void awaitAlarm(RunningGateway gateway, String type) {
@@ -255,7 +255,7 @@ class SmallTenantIT {
             // A namespace without a team can take the rest of the common pool. The team then gets no further share.
             openUntilRefused(
                     gateway,
-                    enroll(gateway, "large", 1).get(0),
+                    enroll(gateway, "large", 1).getFirst(),
                     isMemory ? HeldStreams.STREAMS_PER_CONNECTION : 1,
                     reason);
             assertThat(AdminCli.at(gateway).run("namespace create ml-more").err())
@@ -275,7 +275,7 @@ class SmallTenantIT {
         open.push(gateway);
         AdminCli.at(gateway).ok("team create web");
         List<Reply> shop = enroll(gateway, "web-shop", 12);
-        Reply greedy = enroll(gateway, "ml-ci", 1).get(0);
+        Reply greedy = enroll(gateway, "ml-ci", 1).getFirst();
         start(gateway, enroll(gateway, "ml-db", 12), 1);
         AdminCli.at(gateway).ok("team create ml --adopt");
 

@@ -222,7 +222,7 @@ class AnyGatewayIT {
         String prefix = "--etcd-prefix=/" + UUID.randomUUID() + "/";
         String[] store = {"--store", "etcd", prefix, "--etcd-compact=off", "--etcd-endpoints"};
         EtcdProcess etcd = SharedEtcd.get();
-        try (Relay relay = new Relay(etcd.addresses().get(0).port(), () -> {
+        try (Relay relay = new Relay(etcd.addresses().getFirst().port(), () -> {
                     relayPermit.acquire();
                     relayPermit.release();
                 });
@@ -507,7 +507,7 @@ class AnyGatewayIT {
                         TestCrls.of(
                                 issuer,
                                 PemFile.certificates("peer-certificate", firstPeerDir.resolve("cert.pem"))
-                                        .get(0)));
+                                        .getFirst()));
                 other.awaitTakeover(revokedAt);
                 first.awaitReadiness(503);
                 first.awaitLogged("has stepped down");
@@ -536,11 +536,11 @@ class AnyGatewayIT {
                 InProcessGateway gateway = InProcessGateway.start(
                         dir, "--store", "etcd", "--etcd-endpoints", etcd.endpoints(), LONG_LEASE)) {
             gateway.awaitReadiness(200);
-            etcd.members().get(0).signal("STOP");
+            etcd.members().getFirst().signal("STOP");
             gateway.clock().jump(GatewayPair.LEASE.multipliedBy(2)); // exceeds the lease TTL plus the grace period
             gateway.awaitLogged("etcd is unreachable");
             gateway.awaitReadiness(503);
-            etcd.members().get(0).signal("CONT");
+            etcd.members().getFirst().signal("CONT");
             gateway.awaitReadiness(200);
         }
     }

@@ -100,7 +100,7 @@ final class BusyNamespace implements AutoCloseable {
             clients.add(new LegacyNode(
                     new MemberChannel(
                             balancer.target(),
-                            gateways.get(0),
+                            gateways.getFirst(),
                             nodeCredentials.credential(),
                             nodeCredentials.token(),
                             Map.of()),
@@ -214,7 +214,7 @@ final class BusyNamespace implements AutoCloseable {
             if (node.status() == NodeStatus.FAILED) {
                 violations.add("node " + node.id() + " has expired");
             }
-            if (!joined.computeIfAbsent(node.id(), first -> node.joinedAt()).equals(node.joinedAt())) {
+            if (!joined.computeIfAbsent(node.id(), _ -> node.joinedAt()).equals(node.joinedAt())) {
                 violations.add("node " + node.id() + " has registered again");
             }
         }

@@ -75,7 +75,7 @@ class ClusterFaultsIT {
     private UpdateLoad changes;
 
     private <T extends AutoCloseable> T open(T resource) {
-        opened.add(0, resource);
+        opened.addFirst(resource);
         return resource;
     }
 
@@ -108,7 +108,7 @@ class ClusterFaultsIT {
             if (servers.isEmpty()) {
                 builder.nodes(List.of(NodeRange.of("alpha", 1, SESSIONS)));
             } else {
-                builder.certs(servers.get(0).gateway.certs());
+                builder.certs(servers.getFirst().gateway.certs());
             }
             gateway = isProcess ? builder.startProcess() : builder.start();
             open(() -> gateway.close());
@@ -168,7 +168,7 @@ class ClusterFaultsIT {
                 NodeCalls.updateOnce(member.client(), member.session(), Map.of(STEP, Integer.toString(step)));
                 acknowledged.set(node, step);
                 count++;
-            } catch (GatewayException e) {
+            } catch (GatewayException _) {
                 // The update may or may not have been applied. The node is updated again in the next round.
             }
         }
@@ -216,7 +216,8 @@ class ClusterFaultsIT {
         List<String> targets =
                 servers.stream().map(server -> server.gateway.target()).toList();
         for (int id = 1; id <= SESSIONS; id++) {
-            Path credentials = servers.get(0).gateway.certs().namespace("alpha").nodeDirectory(id);
+            Path credentials =
+                    servers.getFirst().gateway.certs().namespace("alpha").nodeDirectory(id);
             sessions.add(open(new MemberNode(targets, credentials)));
         }
         changes = open(new UpdateLoad(sessions.subList(0, 3)));
@@ -236,7 +237,7 @@ class ClusterFaultsIT {
     private Server awaitOwner() {
         List<Server> owners = awaitCondition("exactly one gateway to be the owner")
                 .until(() -> servers.stream().filter(Server::isOwner).toList(), found -> found.size() == 1);
-        return owners.get(0);
+        return owners.getFirst();
     }
 
     /** Waits for a new heartbeat from every node, and asserts that no session and no acknowledged update was lost. */
@@ -278,7 +279,7 @@ class ClusterFaultsIT {
             if (isKilled) {
                 first.restart();
             } else {
-                Thread.sleep(LEASE.toMillis()); // Extend the pause to about twice the etcd lease TTL.
+                Thread.sleep(LEASE); // Extend the pause to about twice the etcd lease TTL.
                 first.process().resume();
             }
             assertNothingLost();
@@ -317,7 +318,7 @@ class ClusterFaultsIT {
         }
         Thread.sleep(1_000); // let any update that is still in flight complete
         int stored = changes.count;
-        Thread.sleep(QUORUM_OUTAGE.toMillis());
+        Thread.sleep(QUORUM_OUTAGE);
         assertThat(changes.count)
                 .as("no update is acknowledged while etcd has no quorum")
                 .isEqualTo(stored);

@@ -69,7 +69,7 @@ class ClusterIT {
             // The standby refuses the call until it has caught up with the requested revision, so retry. The first
             // successful reply must already include the registration.
             assertThat(await().ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-                            .until(() -> stub(standbyChannel).getNodes(request), reply -> true)
+                            .until(() -> stub(standbyChannel).getNodes(request), _ -> true)
                             .getRevision())
                     .as("the reply is not older than the caller's known revision")
                     .isEqualTo(revision);
@@ -187,7 +187,7 @@ class ClusterIT {
         try {
             listed(channel);
             return false;
-        } catch (StatusRuntimeException e) {
+        } catch (StatusRuntimeException _) {
             return true;
         }
     }

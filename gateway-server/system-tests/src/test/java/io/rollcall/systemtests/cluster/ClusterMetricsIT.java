@@ -152,7 +152,7 @@ class ClusterMetricsIT {
 
     /** Returns a relay that hangs while the test holds {@link #relayPermit}. */
     private Relay relayToEtcd() throws Exception {
-        return new Relay(SharedEtcd.get().addresses().get(0).port(), () -> {
+        return new Relay(SharedEtcd.get().addresses().getFirst().port(), () -> {
             relayPermit.acquire();
             relayPermit.release();
         });

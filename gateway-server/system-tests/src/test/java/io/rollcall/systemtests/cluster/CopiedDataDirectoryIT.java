@@ -100,7 +100,7 @@ class CopiedDataDirectoryIT {
             }
 
             assertThat(running).hasSize(1);
-            awaitRegistered(running.get(0), 1);
+            awaitRegistered(running.getFirst(), 1);
         } finally {
             threads.shutdown();
             running.forEach(InProcessGateway::close);
@@ -139,7 +139,7 @@ class CopiedDataDirectoryIT {
         Semaphore relayPermit = new Semaphore(1);
         String shortLease = "--cluster-lease-ttl=3s";
         try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), 1);
-                Relay relay = new Relay(etcd.addresses().get(0).port(), () -> {
+                Relay relay = new Relay(etcd.addresses().getFirst().port(), () -> {
                     relayPermit.acquire();
                     relayPermit.release();
                 });

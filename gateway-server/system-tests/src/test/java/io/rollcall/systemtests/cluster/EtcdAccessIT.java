@@ -153,7 +153,7 @@ class EtcdAccessIT {
         try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), tls)) {
             Function<String, String[]> via = host -> new String[] {
                 "--store", "etcd",
-                "--etcd-endpoints", host + ":" + etcd.addresses().get(0).port(),
+                "--etcd-endpoints", host + ":" + etcd.addresses().getFirst().port(),
                 "--etcd-ca", ca.toString(),
                 "--etcd-certificate", tls.clientCertificate().toString(),
                 "--etcd-key-file", tls.clientKey().toString()

@@ -83,7 +83,7 @@ class EtcdEndpointsIT {
     void d3_anEtcdThatIsReplacedUnderARunningGateway_raisesAnAlarm_andReceivesNoWrite() throws Exception {
         try (EtcdProcess etcd = etcd("etcd");
                 InProcessGateway gateway = gateway(etcd.endpoints()).start()) {
-            etcd.members().get(0).replaceWithNewCluster(dir.resolve("replacement"));
+            etcd.members().getFirst().replaceWithNewCluster(dir.resolve("replacement"));
             etcd.awaitReady();
             gateway.awaitLogged("If etcd was restored as a new cluster");
             assertThat(ConsoleHttp.scrape(gateway)).contains("type=\"etcd_cluster_mismatch\"} 1.0");
@@ -98,7 +98,7 @@ class EtcdEndpointsIT {
         certs.issue(List.of(NodeRange.parse("alpha:1-1")));
         int port = TestPorts.reserve();
         try (EtcdProcess etcd = etcd("etcd")) {
-            etcd.members().get(0).kill();
+            etcd.members().getFirst().kill();
             GatewayBuilder builder = gateway(etcd.endpoints()).certs(certs);
             assertThat(Script.run(
                                     "rollcall-gateway adopt-restore",
@@ -113,7 +113,7 @@ class EtcdEndpointsIT {
             try (ChildProcess waiting = startWaiting(arguments)) {
                 assertThat(probe(certs, port, "/livez")).isEqualTo(200);
                 assertThat(probe(certs, port, "/readyz")).isEqualTo(503);
-                etcd.members().get(0).start();
+                etcd.members().getFirst().start();
                 waiting.awaitLine("Gateway ready");
                 await().until(() -> probe(certs, port, "/readyz") == 200);
             }

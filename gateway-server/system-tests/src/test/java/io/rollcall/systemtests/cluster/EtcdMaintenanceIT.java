@@ -56,7 +56,7 @@ class EtcdMaintenanceIT {
 
     private static void registerLarge(MemberChannel channel, int incarnation) {
         Map<String, String> metadata =
-                IntStream.range(0, 15).boxed().collect(Collectors.toMap(key -> "key" + key, key -> "x".repeat(1_000)));
+                IntStream.range(0, 15).boxed().collect(Collectors.toMap(key -> "key" + key, _ -> "x".repeat(1_000)));
         stub(channel)
                 .registerNode(RegisterNodeRequest.newBuilder()
                         .setNodeId(1)
@@ -154,7 +154,7 @@ class EtcdMaintenanceIT {
     void aGatewayDisconnectedDuringACompaction_catchesUp() throws Exception {
         Semaphore relayPermit = new Semaphore(1);
         try (EtcdProcess etcd = start("etcd");
-                Relay relay = new Relay(etcd.addresses().get(0).port(), () -> {
+                Relay relay = new Relay(etcd.addresses().getFirst().port(), () -> {
                     relayPermit.acquire();
                     relayPermit.release();
                 });
@@ -209,7 +209,7 @@ class EtcdMaintenanceIT {
                     MemberChannel node1 = node(gateway, 1)) {
                 register(node1, 1, 1);
             }
-            EtcdProcess.Member member = etcd.members().get(0);
+            EtcdProcess.Member member = etcd.members().getFirst();
             member.kill();
             run("cp", "-r", files.resolve("m0").toString(), copy.toString());
             member.start();

@@ -64,15 +64,15 @@ class ExpiredTokensIT {
         String overdue = "rollcall_node_credentials_expiring{credential=\"token\",namespace=\"alpha\"}";
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (GatewayClient streaming = client(gateway, 1);
-                NodeSession session = streaming.register(NodeDescription.of("10.0.0.1", 5000));
-                LegacyNode legacy = new LegacyNode(
+                NodeSession _ = streaming.register(NodeDescription.of("10.0.0.1", 5000));
+                LegacyNode _ = new LegacyNode(
                         new MemberChannel(gateway, alpha.node(2).credential(), token(alpha, 2, expiry)),
                         2,
                         new ReplyRecorder(),
                         Duration.ofSeconds(1),
                         timer)) {
             try (GatewayClient renewing = client(gateway, 3);
-                    NodeSession other = renewing.register(NodeDescription.of("10.0.0.3", 5000))) {
+                    NodeSession _ = renewing.register(NodeDescription.of("10.0.0.3", 5000))) {
                 awaitMetric(gateway, overdue + " 3.0");
                 writeToken(alpha, 3, Instant.now().plus(Duration.ofMinutes(10)));
                 awaitMetric(gateway, overdue + " 2.0");

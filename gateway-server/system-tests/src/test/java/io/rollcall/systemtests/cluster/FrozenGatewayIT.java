@@ -145,8 +145,8 @@ class FrozenGatewayIT {
         List<Target> parsed = targets.stream().map(Target::parse).toList();
         while (true) {
             Path file = enroll().resolve("cert.pem");
-            SpiffeId identity = SpiffeId.of(CredentialFile.certificates(file).get(0), file);
-            if (TargetOrder.order(parsed, identity.uri()).get(0).equals(Target.parse(gateway.target()))) {
+            SpiffeId identity = SpiffeId.of(CredentialFile.certificates(file).getFirst(), file);
+            if (TargetOrder.order(parsed, identity.uri()).getFirst().equals(Target.parse(gateway.target()))) {
                 return file.getParent();
             }
         }

@@ -227,10 +227,7 @@ class GatewayLossIT {
         System.out.printf(
                 "GatewayLossIT: %-24s longest gap between acknowledgments per node: "
                         + "median %5d ms, max %5d ms (interval %d ms)%n",
-                fault,
-                gaps.get(gaps.size() / 2).toMillis(),
-                gaps.get(gaps.size() - 1).toMillis(),
-                INTERVAL.toMillis());
+                fault, gaps.get(gaps.size() / 2).toMillis(), gaps.getLast().toMillis(), INTERVAL.toMillis());
         for (BusyNamespace namespace : namespaces) {
             namespace.join();
             namespace.assertNothingWasLost();

@@ -78,7 +78,7 @@ class LargeFleetIT {
     @Test
     void t4_noNodeExpires_whenTheOnlyGatewayIsKilledAndRestarted() {
         GatewayProcess gateway = start(files.gateway(dir));
-        register(id -> List.of(gateway.target()));
+        register(_ -> List.of(gateway.target()));
 
         gateway.close();
         restart(gateway);

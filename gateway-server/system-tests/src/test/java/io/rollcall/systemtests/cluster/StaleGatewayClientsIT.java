@@ -145,7 +145,7 @@ class StaleGatewayClientsIT {
         startGateways(true, true);
         startClients();
 
-        etcd.members().get(0).kill();
+        etcd.members().getFirst().kill();
 
         await().until(() -> reader.leader().age().compareTo(LEASE.plus(GRACE)) > 0);
         assertThat(reader.nodes().nodes()).hasSize(2);
@@ -164,13 +164,13 @@ class StaleGatewayClientsIT {
         assertThat(runCli(isolated.target(), "node", "watch", "--count=0", "--json"))
                 .contains("{\"warning\":", "{\"event\":\"stale\"");
 
-        etcd.members().get(0).start();
+        etcd.members().getFirst().start();
         await().until(() -> reader.leader().age().isZero() && lastPythonLine().endsWith("stale=False"));
     }
 
     private void startGateways(boolean reachesPeer, boolean isOwner) throws IOException {
         etcd = open(EtcdProcess.start(dir, 1));
-        Relay link = interruptibleLink(etcd.addresses().get(0).port());
+        Relay link = interruptibleLink(etcd.addresses().getFirst().port());
         InProcessGateway owner = start(builder("owner", isOwner ? link.target() : etcd.endpoints()), reachesPeer);
         await().until(() -> owner.ownedSlots() == InProcessGateway.SLOTS);
         InProcessGateway standby = start(
@@ -251,7 +251,7 @@ class StaleGatewayClientsIT {
                 .isTrue();
         return pythonNode.lines().stream()
                 .filter(line -> line.startsWith("watch="))
-                .reduce("", (earlier, later) -> later);
+                .reduce("", (_, later) -> later);
     }
 
     /** Runs a command in this JVM, and returns its standard error and output. */

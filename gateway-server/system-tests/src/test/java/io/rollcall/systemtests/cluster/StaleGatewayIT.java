@@ -185,7 +185,7 @@ class StaleGatewayIT {
                         standby(other, relay).options(shortLease).start();
                 GatewayUsers users = new GatewayUsers(gateway, sameSessionAt(gateway, administrator(other)));
                 MemberChannel atOther = node(other, 2)) {
-            etcd.members().get(0).kill();
+            etcd.members().getFirst().kill();
             assertThat(catchThrowable(() -> register(atOther, 2, 22)))
                     .as("a write")
                     .isNotNull();
@@ -210,7 +210,7 @@ class StaleGatewayIT {
                     .matches(list -> list.statusCode() == 200
                             && list.headers().firstValue("Age").isPresent());
 
-            etcd.members().get(0).start();
+            etcd.members().getFirst().start();
             await().until(() -> users.watchAgeMillis() == 0);
         }
     }
@@ -247,7 +247,7 @@ class StaleGatewayIT {
     }
 
     private Relay relayTo(EtcdProcess etcd) throws IOException {
-        return new Relay(etcd.addresses().get(0).port(), () -> {
+        return new Relay(etcd.addresses().getFirst().port(), () -> {
             etcdTraffic.acquire();
             etcdTraffic.release();
         });

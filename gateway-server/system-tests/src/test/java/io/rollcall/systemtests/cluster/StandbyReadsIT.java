@@ -67,7 +67,7 @@ class StandbyReadsIT {
             "--quota-write-rate=100000",
             "--quota-read-rate=100000"
         };
-        relay = new Relay(etcd.addresses().get(0).port(), () -> {
+        relay = new Relay(etcd.addresses().getFirst().port(), () -> {
             etcdTraffic.acquire();
             etcdTraffic.release();
         });
@@ -107,7 +107,7 @@ class StandbyReadsIT {
                     .extracting(CompletableFuture::join)
                     .containsOnly(latest.getRevision());
             assertThatThrownBy(reads(atStandby, lost.toBuilder().setRevision(-1).build())
-                            .get(0)::get)
+                            .getFirst()::get)
                     .hasMessageContaining("not_before.revision: -1");
         }
     }

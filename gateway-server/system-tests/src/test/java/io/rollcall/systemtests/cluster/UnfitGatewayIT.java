@@ -128,7 +128,7 @@ class UnfitGatewayIT {
                 MemberChannel node2 = node(a, 2);
                 MemberChannel node3 = node(a, 3)) {
             register(node1, 1, 11);
-            try (AutoCloseable hang = a.hangAuditLog()) {
+            try (AutoCloseable _ = a.hangAuditLog()) {
                 assertThatThrownBy(() -> register(node3, 3, 33)).hasMessageContaining("audit log");
                 b.awaitTakeover(Instant.EPOCH);
                 assertForwardsButIsNotReady(a, node2);
@@ -136,7 +136,7 @@ class UnfitGatewayIT {
                 a.awaitLogged("check the disk that holds the data directory");
             }
             a.awaitReadiness(200);
-            new AuditLines(a.dataDir()).await("not-committed", record -> true);
+            new AuditLines(a.dataDir()).await("not-committed", _ -> true);
             assertThat(listed(node1)).containsExactly(1, 2);
             a.shutDown();
             b.shutDown();
@@ -149,7 +149,7 @@ class UnfitGatewayIT {
     void aHangingDisk_isNoticedWithoutAChange() throws Exception {
         try (InProcessGateway a = gateway("a").start();
                 InProcessGateway b = gateway("b").start();
-                AutoCloseable hang = a.hangAuditLog();
+                AutoCloseable _ = a.hangAuditLog();
                 MemberChannel reader = node(a, 1)) {
             assertThat(listed(reader)).as("the new connection is audited").isEmpty();
             b.awaitTakeover(Instant.EPOCH);
@@ -175,7 +175,7 @@ class UnfitGatewayIT {
                 keys.fail(503);
                 // The hanging disk makes B the owner.
                 try (InProcessGateway b = gateway("b").start();
-                        AutoCloseable hang = a.hangAuditLog();
+                        AutoCloseable _ = a.hangAuditLog();
                         MemberChannel forwarded = node(a, 2);
                         MemberChannel atB = node(b, 3)) {
                     assertThat(listed(forwarded)).containsExactly(1);

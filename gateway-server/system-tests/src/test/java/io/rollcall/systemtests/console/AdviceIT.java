@@ -39,11 +39,11 @@ class AdviceIT {
         try (InProcessGateway gateway = files.gateway(dir)
                         .options("--suspect-after", "10m", "--node-timeout", "10m", "--quota-nodes", "4")
                         .start();
-                LongLivedClient revoked = new LongLivedClient(gateway, files.alpha.node(1), 1);
-                LongLivedClient blocked = new LongLivedClient(gateway, files.alpha.node(2), 2);
-                LongLivedClient removed = new LongLivedClient(gateway, files.alpha.node(3), 3);
-                LongLivedClient retiredKey = new LongLivedClient(gateway, files.alpha.node(4), 4);
-                LongLivedClient retiredCa = new LongLivedClient(gateway, files.beta.node(1), 1);
+                LongLivedClient _ = new LongLivedClient(gateway, files.alpha.node(1), 1);
+                LongLivedClient _ = new LongLivedClient(gateway, files.alpha.node(2), 2);
+                LongLivedClient _ = new LongLivedClient(gateway, files.alpha.node(3), 3);
+                LongLivedClient _ = new LongLivedClient(gateway, files.alpha.node(4), 4);
+                LongLivedClient _ = new LongLivedClient(gateway, files.beta.node(1), 1);
                 MemberChannel overQuota = NodeCalls.node(gateway, 5)) {
             ConsoleHttp admin = signIn(gateway);
 

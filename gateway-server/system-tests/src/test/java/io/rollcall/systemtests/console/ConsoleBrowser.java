@@ -72,7 +72,7 @@ final class ConsoleBrowser implements BeforeAllCallback, BeforeEachCallback, Aft
         setDefaultAssertionTimeout(JvmSetup.TIMEOUT.toMillis());
         window = context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(Chromium.class, key -> Chromium.launch(executable), Chromium.class)
+                .computeIfAbsent(Chromium.class, _ -> Chromium.launch(executable), Chromium.class)
                 .window();
     }
 

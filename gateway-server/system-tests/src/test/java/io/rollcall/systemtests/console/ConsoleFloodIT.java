@@ -133,6 +133,6 @@ class ConsoleFloodIT {
     private static Map<String, String> largeMetadata(int node) {
         return IntStream.range(0, 15)
                 .boxed()
-                .collect(Collectors.toMap(key -> "k" + key, key -> node + "x".repeat(1_000)));
+                .collect(Collectors.toMap(key -> "k" + key, _ -> node + "x".repeat(1_000)));
     }
 }

@@ -68,7 +68,7 @@ class EnrollmentBrowserIT {
             try (GatewayClient client = GatewayClient.builder()
                             .credentials(NodeCredentials.fromDirectory(dir.resolve("first")))
                             .build();
-                    NodeSession unused = client.register(NodeDescription.of("10.0.0.1", 5000))) {
+                    NodeSession _ = client.register(NodeDescription.of("10.0.0.1", 5000))) {
                 assertThat(page.locator("#connected")).hasText("Node 1 is connected");
                 assertThat(page.getByTestId("command")).containsText(command);
                 check("connected");

@@ -95,7 +95,7 @@ class FormsIT extends ChromiumIT {
         page.waitForLoadState();
 
         assertThat(posts).as(button).hasSize(1);
-        Request post = posts.get(0);
+        Request post = posts.getFirst();
         String text = page.locator("body").innerText();
         assertThat(post.response().status()).as("%s: %s", button, text).isIn(200, 303);
         assertThat(text).as(button).doesNotContain("Nothing was changed");

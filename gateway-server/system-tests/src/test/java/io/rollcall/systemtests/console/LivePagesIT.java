@@ -84,7 +84,7 @@ class LivePagesIT extends ChromiumIT {
         fixture.awaitAnnounced();
         Locator refusal = page.locator("a[href='/events/" + fixture.eventId("kind=refusal") + "']");
         assertThat(refusal).hasCount(0);
-        held.get(0).resume();
+        held.getFirst().resume();
         assertThat(refusal).isVisible();
     }
 

@@ -147,7 +147,7 @@ class MetricsTokenIT extends GatewayConsoleTest {
     @Test
     void i4_onlyARequestWithTheToken_usesReservedCapacity() throws IOException {
         ScrapeToken stored = ScrapeToken.open(fixture.data, new FakeRecordStore(), new SecureRandom());
-        MetricsEndpoint endpoint = new MetricsEndpoint(() -> "", stored, secret -> Optional.empty(), request -> {
+        MetricsEndpoint endpoint = new MetricsEndpoint(() -> "", stored, _ -> Optional.empty(), _ -> {
             throw new AssertionError("no request is sent");
         });
         assertThat(endpoint.caller("Bearer " + token())).hasValue(Requester.METRICS);

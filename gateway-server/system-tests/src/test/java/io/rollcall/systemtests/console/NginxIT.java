@@ -121,7 +121,7 @@ class NginxIT {
                 .connectOverCDP(
                         "http://127.0.0.1:" + debugPort, new BrowserType.ConnectOverCDPOptions().setNoDefaults(true))
                 .contexts()
-                .get(0);
+                .getFirst();
         window.setDefaultTimeout(JvmSetup.TIMEOUT.toMillis());
         setDefaultAssertionTimeout(JvmSetup.TIMEOUT.toMillis());
         window.addInitScript(RECORD_STATES);
@@ -130,7 +130,7 @@ class NginxIT {
     @AfterAll
     static void stopChromium() throws InterruptedException {
         try (ChildProcess process = chromium;
-                Playwright unused = playwright) {
+                Playwright _ = playwright) {
             if (window != null) {
                 window.browser().newBrowserCDPSession().send("Browser.close");
                 process.exitCode();

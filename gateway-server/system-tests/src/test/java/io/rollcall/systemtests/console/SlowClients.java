@@ -115,7 +115,7 @@ final class SlowClients implements AutoCloseable {
 
         @Override
         public void disconnect() {
-            try (RawHttps closing = connection) {
+            try (RawHttps _ = connection) {
                 connection = null;
             } catch (IOException alreadyClosed) {
                 connection = null;
@@ -154,7 +154,7 @@ final class SlowClients implements AutoCloseable {
 
         @Override
         public void disconnect() {
-            try (SocketChannel closing = socket) {
+            try (SocketChannel _ = socket) {
                 socket = null;
             } catch (IOException alreadyClosed) {
                 socket = null;

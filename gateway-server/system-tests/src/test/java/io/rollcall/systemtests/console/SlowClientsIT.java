@@ -87,9 +87,9 @@ class SlowClientsIT {
 
     @Test
     void slowClientsAtManyAddresses_doNotBlockLegitimateClients() throws Exception {
-        assertThat(signIn(ATTACKER_ADDRESSES.get(0), TIMEOUT).status()).isEqualTo(303);
+        assertThat(signIn(ATTACKER_ADDRESSES.getFirst(), TIMEOUT).status()).isEqualTo(303);
         try (SlowClients attackers = new SlowClients(gateway, ATTACKER_ADDRESSES, SLOW_POSTS, IDLE_SOCKETS)) {
-            assertLegitimateClientsAreServed(ATTACKER_ADDRESSES.get(0));
+            assertLegitimateClientsAreServed(ATTACKER_ADDRESSES.getFirst());
             assertLegitimateClientsAreServed(ATTACKER_ADDRESSES.get(58));
             assertLegitimateClientsAreServed("127.0.0.98");
             awaitAllConnected(attackers);

@@ -86,7 +86,8 @@ class ClassArchiveIT {
         assertThat(archives()).singleElement().asString().matches("644 classes-\\d+\\.jsa");
         assertThat(jvmArguments("serve").lines())
                 .contains(USES_ARCHIVE
-                        + dir.resolve("my home/lib").resolve(archives().get(0).substring(4)));
+                        + dir.resolve("my home/lib")
+                                .resolve(archives().getFirst().substring(4)));
         assertThat(jvmArguments("backup")).doesNotContain(USES_ARCHIVE);
     }
 

@@ -100,7 +100,7 @@ class MonitoringFilesIT {
             List<JsonNode> matching =
                     rules.stream().filter(rule -> selectsAlarm(rule, type)).toList();
             assertThat(matching).as("the rules for %s", type).hasSize(1);
-            assertThat(runbook.get(name(matching.get(0)))).contains("(#alarms)");
+            assertThat(runbook.get(name(matching.getFirst()))).contains("(#alarms)");
             assertThat(reference)
                     .as("a table row for %s, with a second sentence for the remedy", type)
                     .containsPattern("(?m)^\\| `" + type + "` \\| .+\\. [A-Z]");

@@ -51,7 +51,7 @@ public record OciImage(List<Path> layers, JsonNode configuration) {
      */
     void saveLowestLayer(Path archive, Map<String, Object> parameters) throws IOException, InterruptedException {
         Path dir = Files.createTempDirectory(archive.getParent(), "base");
-        Files.copy(layers.get(0), dir.resolve("layer.tar.gz"));
+        Files.copy(layers.getFirst(), dir.resolve("layer.tar.gz"));
         JSON.writeValue(
                 dir.resolve("config.json").toFile(),
                 Map.of(

@@ -24,9 +24,9 @@ final class Scrape {
     /** Parses Prometheus's text format, and adds the metric and the labels that Prometheus would add. */
     Scrape(String text) {
         for (MatchResult sample : matches(SAMPLE, text + "up 1\n")) {
-            Map<String, Set<String>> labels = metrics.computeIfAbsent(sample.group(1), name -> new HashMap<>());
+            Map<String, Set<String>> labels = metrics.computeIfAbsent(sample.group(1), _ -> new HashMap<>());
             for (MatchResult label : matches(MATCHER, sample.group() + "job=\"rollcall\" instance=\"gateway\"")) {
-                labels.computeIfAbsent(label.group(1), name -> new HashSet<>()).add(label.group(2));
+                labels.computeIfAbsent(label.group(1), _ -> new HashSet<>()).add(label.group(2));
             }
         }
     }

@@ -99,7 +99,9 @@ class ExternalPkiGuideIT extends HostGuideFixture {
                     .untilAsserted(
                             () -> assertThatThrownBy(revoked.client()::nodes).hasMessageContaining("revoked"));
         }
-        assertThat(nodes.get(0).client().nodes().nodes()).extracting(Node::id).containsExactly(1);
+        assertThat(nodes.getFirst().client().nodes().nodes())
+                .extracting(Node::id)
+                .containsExactly(1);
     }
 
     private void rotateCas(MemberNode alpha) throws Exception {

@@ -108,7 +108,7 @@ class FirstYearIT extends HostGuideFixture {
         setDns(Map.of(HOST, 1, SECOND, 2));
         logIn(1);
         List<String> commands = script("five-commands").lines().toList();
-        shell.run(commands.get(0));
+        shell.run(commands.getFirst());
         set("host", address(1));
         set("port", port);
         set("enroll-port", enrollPort);

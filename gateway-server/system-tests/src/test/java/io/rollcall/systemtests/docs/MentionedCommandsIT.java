@@ -107,12 +107,12 @@ class MentionedCommandsIT {
         if (words.equals(List.of("rollcall", "run")) || words.contains("--help")) {
             return true; // The former is the name of the supervisor.
         }
-        CommandLine command = programs.get(words.get(0));
+        CommandLine command = programs.get(words.getFirst());
         for (String word : words) {
             command = command.getSubcommands().getOrDefault(word, command);
         }
         command.getCommandSpec().parser().collectErrors(true);
-        programs.get(words.get(0)).parseArgs(words.stream().skip(1).toArray(String[]::new));
+        programs.get(words.getFirst()).parseArgs(words.stream().skip(1).toArray(String[]::new));
         // The parser does not require this option, because a variable can replace it.
         boolean needsCredentials = Set.of("doctor", "register").contains(command.getCommandName());
         return command.getParseResult().errors().stream().noneMatch(MissingParameterException.class::isInstance)
@@ -194,16 +194,16 @@ class MentionedCommandsIT {
      * A command's name alone may omit required arguments, and so may a name with one option that the text discusses.
      */
     private Optional<String> problemOf(List<String> words) {
-        CommandLine command = programs.get(words.get(0));
+        CommandLine command = programs.get(words.getFirst());
         int next = 1;
         while (next < words.size() && command.getSubcommands().containsKey(words.get(next))) {
             command = command.getSubcommands().get(words.get(next++));
         }
         List<String> arguments = words.subList(next, words.size());
         boolean isPartial = arguments.isEmpty()
-                || (arguments.size() == 1 && arguments.get(0).startsWith("-"));
+                || (arguments.size() == 1 && arguments.getFirst().startsWith("-"));
         command.getCommandSpec().parser().collectErrors(true);
-        programs.get(words.get(0)).parseArgs(words.stream().skip(1).toArray(String[]::new));
+        programs.get(words.getFirst()).parseArgs(words.stream().skip(1).toArray(String[]::new));
         List<Exception> errors = command.getParseResult().errors();
         return errors.stream()
                 .filter(error -> !(isPartial && error instanceof MissingParameterException))

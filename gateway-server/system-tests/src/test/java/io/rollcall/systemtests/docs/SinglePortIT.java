@@ -198,7 +198,7 @@ class SinglePortIT {
     }
 
     private ChildProcess atSite(String tenant, String script) throws IOException {
-        String variables = COMMANDS.get(0).replace("proxy.example.org", proxy.address());
+        String variables = COMMANDS.getFirst().replace("proxy.example.org", proxy.address());
         return start(site, variables + "cd " + tenant + "\n" + script);
     }
 

@@ -49,7 +49,7 @@ public final class Transcript implements AutoCloseable {
                 environment.put(
                         "ROLLCALL_TARGET",
                         gateway.awaitLine(READY).substring(READY.length()).split(",", 2)[0]);
-            } else if (expected.get(expected.size() - 1).contains("Ctrl-C")) {
+            } else if (expected.getLast().contains("Ctrl-C")) {
                 // The examples run too briefly to benefit from the optimizing compiler.
                 keepRunning(
                         command.replace("ROLLCALL_TARGET=localhost ", "env ")

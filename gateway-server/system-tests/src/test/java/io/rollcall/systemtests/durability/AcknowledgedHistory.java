@@ -51,7 +51,7 @@ final class AcknowledgedHistory {
     }
 
     synchronized void requested(int node, long incarnation) {
-        pending.computeIfAbsent(node, id -> new ArrayList<>()).add(new Operation(incarnation));
+        pending.computeIfAbsent(node, _ -> new ArrayList<>()).add(new Operation(incarnation));
     }
 
     /**
@@ -60,7 +60,7 @@ final class AcknowledgedHistory {
      */
     synchronized OptionalLong pendingRegistration(int node) {
         List<Operation> operations = pending.getOrDefault(node, List.of());
-        Operation last = operations.isEmpty() ? new Operation(0) : operations.get(operations.size() - 1);
+        Operation last = operations.isEmpty() ? new Operation(0) : operations.getLast();
         return last.incarnation() == 0 ? OptionalLong.empty() : OptionalLong.of(last.incarnation());
     }
 

@@ -196,7 +196,7 @@ class AuditCrashIT {
 
         List<JsonNode> opened = audit.of(
                 "namespace-opened", line -> line.get("namespace").asText().equals("alpha"));
-        long loaded = opened.get(opened.size() - 1).get("revision").asLong();
+        long loaded = opened.getLast().get("revision").asLong();
         assertThat(loaded).isGreaterThanOrEqualTo(Collections.max(acknowledged.values()));
         List<Long> recorded = audit.of("change").stream()
                 .flatMap(line -> line.get("changes").findValues("revision").stream())

@@ -53,7 +53,7 @@ class AuditDamageIT {
                                 .filter(line -> line.contains(part))
                                 .toList(),
                         lines -> !lines.isEmpty())
-                .get(0);
+                .getFirst();
     }
 
     @Test
@@ -129,7 +129,7 @@ class AuditDamageIT {
             register(gateway, 3);
             gateway.shutDown();
         }
-        try (InProcessGateway gateway = InProcessGateway.start(dir)) {
+        try (InProcessGateway _ = InProcessGateway.start(dir)) {
             assertThat(audit.of("chain-broken"))
                     .as("the truncation is reported only once")
                     .hasSize(1);

@@ -263,7 +263,9 @@ class AuditIT {
             for (JsonNode line : lines) {
                 assertFields(line, "caller", "spiffe://rollcall.dev/ns/beta/node/2", "outcome", "accepted");
             }
-            assertThat(audit.of("connection", serial(node.credential())).get(0).has("token"))
+            assertThat(audit.of("connection", serial(node.credential()))
+                            .getFirst()
+                            .has("token"))
                     .isFalse();
             assertFields(audit.await("token", serial(node.credential())), "token", jti(node.token()));
         }
@@ -301,7 +303,7 @@ class AuditIT {
         DevCredentials node = alpha.node(4);
         try (MemberChannel node4 = channel(node)) {
             assertRefused(Status.Code.PERMISSION_DENIED, () -> stub(node4).registerNode(registration(5, 55)));
-            ServedMethod register = ServedMethods.of(node4.channel()).get(0);
+            ServedMethod register = ServedMethods.of(node4.channel()).getFirst();
             ServedMethod unknownMethod = new ServedMethod("no.Such/Method", register.descriptor());
             assertThat(AnyCall.start(node4.channel(), unknownMethod, unknownMethod.emptyRequest())
                             .code())
@@ -346,7 +348,7 @@ class AuditIT {
         });
         assertThat(admin.signOut()).isEqualTo(303);
 
-        audit.await("sign-out", line -> true);
+        audit.await("sign-out", _ -> true);
         List<JsonNode> signIns = audit.of("sign-in");
         assertThat(signIns)
                 .extracting(line -> line.path("caller").asText() + " "
@@ -365,7 +367,7 @@ class AuditIT {
                 .extracting(line -> line.get("event").asText())
                 .containsExactly("gateway-started", "checkpoint", "namespace-opened", "namespace-opened");
         assertFields(
-                audit.of("gateway-started").get(0),
+                audit.of("gateway-started").getFirst(),
                 "process",
                 Long.toString(ProcessHandle.current().pid()));
     }

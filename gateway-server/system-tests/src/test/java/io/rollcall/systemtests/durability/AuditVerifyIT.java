@@ -57,7 +57,7 @@ class AuditVerifyIT {
             gateway.shutDown();
             List<String> logged = await().until(() -> loggedHeads(gateway), found -> !found.isEmpty());
             assertThat(logged).singleElement().asString().startsWith("2:");
-            heads = List.of(first, logged.get(0));
+            heads = List.of(first, logged.getFirst());
         }
     }
 
@@ -94,7 +94,7 @@ class AuditVerifyIT {
     }
 
     private static String head() {
-        return heads.get(heads.size() - 1);
+        return heads.getLast();
     }
 
     private void assertFault(String message) throws IOException {
@@ -115,7 +115,7 @@ class AuditVerifyIT {
                         "Audit log OK. To detect truncation too, pass --head with the latest 'audit log: head'"
                                 + " value in the gateway's log.");
         assertThat(Script.output(
-                        "rollcall-gateway audit verify", copy.resolve("registry.db"), "--head=" + heads.get(0)))
+                        "rollcall-gateway audit verify", copy.resolve("registry.db"), "--head=" + heads.getFirst()))
                 .doesNotContain("pass --head");
         for (String earlier : heads) {
             assertThat(AuditVerification.of(copy, earlier).fault()).isEmpty();

@@ -67,7 +67,7 @@ final class Breakpoint {
                     BreakpointRequest breakpoint = jvm.eventRequestManager()
                             .createBreakpointRequest(loaded.referenceType()
                                     .methodsByName(method)
-                                    .get(0)
+                                    .getFirst()
                                     .location());
                     breakpoint.addCountFilter(call);
                     breakpoint.enable();

@@ -84,7 +84,7 @@ class FullDiskIT {
                         .as("T4: the outage does not count against a lease")
                         .isEqualTo("acknowledged");
                 assertThat(heartbeat(node1, 1, 11).getStatus()).isEqualTo("acknowledged");
-                await().until(() -> liveReplay.view().get(0).equals(revision(node1)));
+                await().until(() -> liveReplay.view().getFirst().equals(revision(node1)));
                 watcher.cancel();
                 Crashes.simulate(gateway);
             }

@@ -107,7 +107,7 @@ final class BalancedCluster implements AutoCloseable {
         Files.writeString(dir.resolve("console.pem"), console.certificatePem() + console.keyPem());
         Files.writeString(dir.resolve("public-ca.pem"), publicCa.credential().certificatePem());
 
-        int etcd = SharedEtcd.get().addresses().get(0).port();
+        int etcd = SharedEtcd.get().addresses().getFirst().port();
         int peerPort = TestPorts.reserve();
         firstToEtcd = relay(etcd);
         secondToEtcd = relay(etcd);
@@ -172,7 +172,7 @@ final class BalancedCluster implements AutoCloseable {
         String text = String.join("\n", HaProxy.blocks("Configure HAProxy"));
         if (ports == Ports.ONLY_443) {
             text += HaProxy.blocks("Serve the gateway on port 443")
-                    .get(0)
+                    .getFirst()
                     .replaceFirst("(?s).*(frontend rollcall\n.*?\n)\n.*", "$1");
         }
         text = Pattern.compile("bind :(\\d+)")
@@ -208,7 +208,7 @@ final class BalancedCluster implements AutoCloseable {
     boolean isDown(String server) {
         return haproxy.lines().stream()
                 .filter(line -> line.contains("Server " + server + " is "))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .filter(line -> line.contains(" is DOWN"))
                 .isPresent();
     }

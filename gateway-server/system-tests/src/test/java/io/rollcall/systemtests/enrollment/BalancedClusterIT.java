@@ -226,7 +226,7 @@ class BalancedClusterIT {
             case KILLED -> ((GatewayProcess) cluster.first).process().kill();
             case FROZEN -> ((GatewayProcess) cluster.first).process().pause();
             case SHUTTING_DOWN -> operations.put("the gateway shuts down", cluster.first::shutDown);
-            case FULL_DISK -> fill(disks.get(0));
+            case FULL_DISK -> fill(disks.getFirst());
             case HANGING_DISK -> open(((InProcessGateway) cluster.first).hangAuditLog());
             case WITHOUT_ETCD -> cluster.firstToEtcd.redirect(1);
             case BEHIND -> {

@@ -140,7 +140,7 @@ class ClusterDeletionIT {
         Semaphore traffic = new Semaphore(1);
         String shortLease = "--cluster-lease-ttl=5s";
         try (EtcdProcess etcd = EtcdProcess.start(dir, 1);
-                Relay relay = new Relay(etcd.addresses().get(0).port(), () -> {
+                Relay relay = new Relay(etcd.addresses().getFirst().port(), () -> {
                     traffic.acquire();
                     traffic.release();
                 });

@@ -161,7 +161,7 @@ class ClusterEnrollmentIT {
         AtomicReference<CountDownLatch> gate = new AtomicReference<>(new CountDownLatch(0));
         try (EnrollingGateway admin = first();
                 Relay etcd = new Relay(
-                        SharedEtcd.get().addresses().get(0).port(),
+                        SharedEtcd.get().addresses().getFirst().port(),
                         () -> gate.get().await());
                 InProcessGateway standby = further("b", admin, etcd.target()).start()) {
             String namespace = admin.newNamespace();
@@ -252,7 +252,7 @@ class ClusterEnrollmentIT {
 
             admin.revoke(namespace, IdentityName.node(1));
 
-            assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
+            assertThatThrownBy(() -> watch.forEachRemaining(_ -> {}))
                     .extracting(LongLivedClient::reason)
                     .isEqualTo("UNAUTHENTICATED CREDENTIAL_REVOKED");
             elapsed.stop();
@@ -269,7 +269,7 @@ class ClusterEnrollmentIT {
         lease = "--cluster-lease-ttl=10s"; // A restarted gateway waits until its former lease has expired.
         try (EnrollingGateway admin = first();
                 Relay etcd = new Relay(
-                        SharedEtcd.get().addresses().get(0).port(), () -> Thread.sleep(isSlow.get() ? 150 : 0))) {
+                        SharedEtcd.get().addresses().getFirst().port(), () -> Thread.sleep(isSlow.get() ? 150 : 0))) {
             String namespace = admin.newNamespace();
             JoinToken token = admin.token(namespace, 1);
             List<EnrollmentClient> keys = keys(namespace, KEYS);
@@ -293,7 +293,7 @@ class ClusterEnrollmentIT {
             System.out.println("Keys that received credentials before the crash: " + answered);
             assertThat(answered).isLessThanOrEqualTo(1);
             String winner =
-                    new IdentityFacade(admin.admin()).all(namespace).get(0).key();
+                    new IdentityFacade(admin.admin()).all(namespace).getFirst().key();
 
             try (GatewayProcess b = further("b", admin, etcd.target()).startProcess();
                     GatewayProcess c = further("c", admin, etcd.target()).startProcess()) {
@@ -306,7 +306,10 @@ class ClusterEnrollmentIT {
                                 .toList());
             }
             assertThat(new IdentityFacade(admin.admin()).all(namespace)).hasSize(1);
-            assertThat(new JoinTokenFacade(admin.admin()).all(namespace).get(0).uses())
+            assertThat(new JoinTokenFacade(admin.admin())
+                            .all(namespace)
+                            .getFirst()
+                            .uses())
                     .isEqualTo(1);
         }
     }
@@ -314,7 +317,7 @@ class ClusterEnrollmentIT {
     @Test
     @Tag("long")
     void renewalsContinue_whileEtcdIsUnreachable() throws Exception {
-        try (Relay etcd = new Relay(SharedEtcd.get().addresses().get(0).port());
+        try (Relay etcd = new Relay(SharedEtcd.get().addresses().getFirst().port());
                 EnrollingGateway admin = EnrollingGateway.start(gateway("a", etcd.target()))) {
             String namespace = admin.newNamespace();
             JoinToken token = admin.token(namespace, 2);
@@ -337,7 +340,7 @@ class ClusterEnrollmentIT {
 
     @Test
     void aGatewayThatHasJustLostEtcd_doesNotClaimThatANewKeyIsUnknown() throws Exception {
-        int port = SharedEtcd.get().addresses().get(0).port();
+        int port = SharedEtcd.get().addresses().getFirst().port();
         try (EnrollingGateway admin = first();
                 Relay etcd = new Relay(port);
                 InProcessGateway standby = further("b", admin, etcd.target()).start()) {

@@ -142,7 +142,7 @@ class CredentialsRuleIT {
             throws Exception {
         token = newToken(program.token(), NodeIdRange.DEFAULT);
 
-        start(program, error.get(0));
+        start(program, error.getFirst());
 
         assertThat(new JoinTokenFacade(admin.admin()).all(namespace))
                 .map(JoinTokenRecord::uses)

@@ -75,7 +75,7 @@ class DamageWhileRunningIT {
 
             damage(key.replace("{name}", name).replace("{id}", id));
 
-            Throwable closure = catchThrowable(() -> watch.forEachRemaining(message -> {}));
+            Throwable closure = catchThrowable(() -> watch.forEachRemaining(_ -> {}));
             assertThat(LongLivedClient.reason(closure)).isEqualTo(TRANSIENT);
             assertThat(StatsCalls.refusal(connected.channel())).isEqualTo(TRANSIENT);
             try (MemberChannel reconnected = node.connect(gateway.gateway())) {

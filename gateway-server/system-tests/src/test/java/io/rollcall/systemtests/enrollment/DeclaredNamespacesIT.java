@@ -104,7 +104,7 @@ class DeclaredNamespacesIT {
 
     private static String timeouts(String name) throws IOException {
         JsonNode settings =
-                cli.ok("namespace show --json " + name).json().get(0).findPath("settings");
+                cli.ok("namespace show --json " + name).json().getFirst().findPath("settings");
         return settings.path("heartbeat-interval").asText() + " "
                 + settings.path("node-timeout").asText();
     }

@@ -306,7 +306,7 @@ class EnrollAgainIT {
     private void assertKeepPrints(String text, String... arguments) throws Exception {
         try (ChildProcess keep = gateway.commandLine(node, arguments)) {
             await().until(() -> !keep.lines().isEmpty());
-            assertThat(keep.lines().get(0)).contains(text);
+            assertThat(keep.lines().getFirst()).contains(text);
         }
     }
 

@@ -168,7 +168,7 @@ class EnrollCommandIT {
     @Test
     @Tag("e2e")
     void keep_waitsForTheGateway_andSurvivesAnOutage() throws Exception {
-        int port = token.addresses().get(0).port();
+        int port = token.addresses().getFirst().port();
         try (Relay relay = new Relay(1);
                 ChildProcess keep = gateway.commandLine(
                         node, "enroll", at(HostPort.parse(relay.target(), 1)).format(), "--keep", "--timeout=2s")) {
@@ -327,7 +327,7 @@ class EnrollCommandIT {
         run(
                 OK,
                 "enroll",
-                at(console, new HostPort("localhost", 1), token.addresses().get(0))
+                at(console, new HostPort("localhost", 1), token.addresses().getFirst())
                         .format());
     }
 

@@ -94,7 +94,7 @@ class EveryAddressIT {
         List<String> options = List.of("-Djdk.net.hosts.file=" + hosts);
         Map<String, String> environment = new HashMap<>(Map.of("no_proxy", ""));
         if (usesProxy) {
-            environment.put("https_proxy", "http://ana:open-sesame@localhost:" + ports.get(0));
+            environment.put("https_proxy", "http://ana:open-sesame@localhost:" + ports.getFirst());
         }
 
         String node = "--credentials=" + dir.resolve("node");
@@ -105,7 +105,7 @@ class EveryAddressIT {
             List<String> arguments = new ArrayList<>(command);
             arguments.add("--timeout=30s");
             succeeds(
-                    command.get(0),
+                    command.getFirst(),
                     ChildProcess.rollcall(List.of(), options, environment, arguments.toArray(String[]::new)));
         }
         List<String> download = List.of(

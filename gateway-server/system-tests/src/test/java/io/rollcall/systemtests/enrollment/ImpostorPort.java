@@ -68,7 +68,7 @@ final class ImpostorPort implements AutoCloseable {
                                     .getBytes(StandardCharsets.US_ASCII));
                     in.skip(Long.MAX_VALUE); // Waits until the client closes the connection.
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The client has rejected the certificate or the response, or the test has closed this server.
             }
         }

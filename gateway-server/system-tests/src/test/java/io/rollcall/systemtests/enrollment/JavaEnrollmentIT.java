@@ -94,7 +94,7 @@ class JavaEnrollmentIT {
                         .build());
                 clients.get(i).register(NodeDescription.of("10.0.0.1", 5000 + i));
             }
-            assertThat(clients.get(0).nodes().nodes().stream().map(Node::id))
+            assertThat(clients.getFirst().nodes().nodes().stream().map(Node::id))
                     .containsExactlyInAnyOrderElementsOf(
                             IntStream.rangeClosed(1, 20).boxed().toList());
         } finally {

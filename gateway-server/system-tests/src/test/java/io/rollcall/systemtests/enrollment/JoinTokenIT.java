@@ -255,7 +255,7 @@ class JoinTokenIT {
 
             newKey().enroll(gateway, admin.token(namespace, "node/1")).identity();
 
-            assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
+            assertThatThrownBy(() -> watch.forEachRemaining(_ -> {}))
                     .hasMessageContaining("has enrolled another key")
                     .hasMessageNotContaining("revoked");
         }
@@ -294,10 +294,12 @@ class JoinTokenIT {
             renewals.add(new EnrollmentClient(other).renew(gateway, "node/7"));
         }
 
-        assertThat(enrollments).map(Reply::body).containsOnly(enrollments.get(0).body());
-        assertThat(enrollments.get(0).error()).isEqualTo("join_token_unknown");
-        assertThat(renewals).map(Reply::body).containsOnly(renewals.get(0).body());
-        assertThat(renewals.get(0).error()).isEqualTo("not_enrolled");
+        assertThat(enrollments)
+                .map(Reply::body)
+                .containsOnly(enrollments.getFirst().body());
+        assertThat(enrollments.getFirst().error()).isEqualTo("join_token_unknown");
+        assertThat(renewals).map(Reply::body).containsOnly(renewals.getFirst().body());
+        assertThat(renewals.getFirst().error()).isEqualTo("not_enrolled");
         AuditLines audit = new AuditLines(gateway.dataDir());
         Predicate<JsonNode> byKey = line -> line.path("key").asText().equals(key.fingerprint());
         audit.await("enrollment", byKey.and(line -> line.path("reason").asText().equals("NOT_ENROLLED")));
@@ -366,7 +368,7 @@ class JoinTokenIT {
 
             assertThat(admin.revoke(namespace, IdentityName.node(1))).contains(id(token));
 
-            assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
+            assertThatThrownBy(() -> watch.forEachRemaining(_ -> {}))
                     .extracting(LongLivedClient::reason)
                     .isEqualTo("UNAUTHENTICATED CREDENTIAL_REVOKED");
             assertThat(NodeCalls.listed(peer)).isEmpty();
@@ -396,7 +398,7 @@ class JoinTokenIT {
     @Test
     void aRevocationOrRemoval_sparesAMachineThatHasSinceReceivedTheId() throws Exception {
         new EnrollmentClient(namespace).enroll(gateway, admin.token(namespace, "node/4"));
-        EnrolledIdentity seen = new IdentityFacade(admin.admin()).all(namespace).get(0);
+        EnrolledIdentity seen = new IdentityFacade(admin.admin()).all(namespace).getFirst();
         EnrollmentClient successor = new EnrollmentClient(namespace);
         successor.enroll(gateway, admin.token(namespace, "node/4"));
 
@@ -458,16 +460,16 @@ class JoinTokenIT {
         gateway.clock().stepWallClock(Duration.ofHours(24).minusMinutes(1));
         Reply withOldCa = key.renew(gateway, "node/1");
         assertThat(cas(withOldCa)).hasSize(2);
-        withOldCa.certificate().verify(cas(original).get(0).getPublicKey());
+        withOldCa.certificate().verify(cas(original).getFirst().getPublicKey());
         assertThat(withOldCa.certificate().getNotAfter().toInstant())
                 .isBeforeOrEqualTo(Instant.now().plus(Duration.ofHours(48)));
-        assertThat(new IdentityFacade(admin.admin()).all(namespace).get(0).authority())
+        assertThat(new IdentityFacade(admin.admin()).all(namespace).getFirst().authority())
                 .isEqualTo(1);
 
         gateway.clock().stepWallClock(Duration.ofMinutes(2));
         Reply withNewCa = key.renew(gateway, "node/1");
         withNewCa.certificate().verify(cas(withOldCa).get(1).getPublicKey());
-        assertThat(new IdentityFacade(admin.admin()).all(namespace).get(0).authority())
+        assertThat(new IdentityFacade(admin.admin()).all(namespace).getFirst().authority())
                 .isEqualTo(2);
         for (Reply credentials : List.of(withOldCa, withNewCa)) {
             try (MemberChannel node = credentials.connect(gateway)) {

@@ -254,7 +254,7 @@ class PodEnrollmentIT {
     @Test
     @Tag("long")
     void aPodRenews_whileEtcdIsUnreachable_butANewPodWaits(@TempDir Path dir) throws Exception {
-        try (Relay etcd = new Relay(SharedEtcd.get().addresses().get(0).port());
+        try (Relay etcd = new Relay(SharedEtcd.get().addresses().getFirst().port());
                 EnrollingGateway cutOff = EnrollingGateway.start(GatewayBuilder.in(dir)
                         .options("--store=etcd", "--etcd-endpoints=" + etcd.target(), "--etcd-compact=off")
                         .options("--etcd-prefix=/" + UUID.randomUUID() + "/"))) {
@@ -309,7 +309,7 @@ class PodEnrollmentIT {
         } while (!reply.message().contains("node/10 has enrolled a new key too often") && --age > 0);
 
         assertThat(reply.error()).isEqualTo("too_many_requests");
-        assertThat(new IdentityFacade(admin.admin()).all(namespace).get(0).key())
+        assertThat(new IdentityFacade(admin.admin()).all(namespace).getFirst().key())
                 .isNotEqualTo(key.fingerprint());
     }
 
@@ -317,7 +317,7 @@ class PodEnrollmentIT {
     void e4_aRevokedId_staysBlockedForEveryPod_untilItIsForgotten() throws Exception {
         assertThat(send(newKey(), token("web-0", "earlier", 90)).identity()).isEqualTo("node/10");
         EnrolledIdentity withEarlierKey =
-                new IdentityFacade(admin.admin()).all(namespace).get(0);
+                new IdentityFacade(admin.admin()).all(namespace).getFirst();
         EnrollmentClient key = newKey();
         assertThat(send(key, token("web-0", "a", 60)).identity()).isEqualTo("node/10");
 

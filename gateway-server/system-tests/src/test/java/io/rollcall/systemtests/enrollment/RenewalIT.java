@@ -176,7 +176,7 @@ class RenewalIT {
         startPython(interpreter, PYTHON_NODE, offlineToken, "offline-python").awaitLine("event snapshot");
 
         keep.terminate();
-        assertThat(keep.lines().get(0)).contains(" enrolled node/2 ");
+        assertThat(keep.lines().getFirst()).contains(" enrolled node/2 ");
         assertThat(keep.lines())
                 .filteredOn(line -> line.contains(" renewed node/2 "))
                 .hasSizeGreaterThanOrEqualTo(10);
@@ -265,7 +265,7 @@ class RenewalIT {
                     expectedEvents.add("term " + term);
                     for (String name : RUNNING) {
                         certificates
-                                .computeIfAbsent(name, unused -> new HashSet<>())
+                                .computeIfAbsent(name, _ -> new HashSet<>())
                                 .add(enrollment(name).state().orElseThrow().expiresAt());
                     }
                     return certificates.values().stream().allMatch(seen -> seen.size() > renewals);

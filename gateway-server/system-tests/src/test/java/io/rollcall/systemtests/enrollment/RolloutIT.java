@@ -265,7 +265,7 @@ class RolloutIT {
             throws Exception {
         CompletableFuture<DueCheck.Answer> answer = new CompletableFuture<>();
         GatewayChannel.contextOf(client.channel())
-                .setUpdateChecks(time -> Optional.of(new DueCheck(version, revocations, answer::complete)));
+                .setUpdateChecks(_ -> Optional.of(new DueCheck(version, revocations, answer::complete)));
         try (NodeSession session = client.register(NodeDescription.of("127.0.0.1", 7000))) {
             assertThat(session.state()).isEqualTo(SessionState.REGISTERED);
             return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -281,7 +281,7 @@ class RolloutIT {
         try (GatewayClient client =
                         builder().intercept(recordingReplies(replies)).build();
                 ClusterMember member = client.join(NodeDescription.of("127.0.0.1", 7000))) {
-            member.start(start -> {});
+            member.start(_ -> {});
             ClusterWatch watch = client.watch();
             await().until(() -> watch.view().isPresent());
             await().during(Duration.ofSeconds(2)).until(() -> member.view().equals(watch.view()));
@@ -330,7 +330,7 @@ class RolloutIT {
         for (String name : List.of(namespace, namespace, admin.newNamespace())) {
             try (MemberChannel node = enroll(name).connect(gateway)) {
                 requested.add(IntStream.range(0, 30)
-                        .filter(i -> !report(node, "old").isEmpty())
+                        .filter(_ -> !report(node, "old").isEmpty())
                         .count());
             }
         }

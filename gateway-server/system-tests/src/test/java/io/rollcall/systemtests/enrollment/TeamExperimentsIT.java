@@ -228,7 +228,7 @@ class TeamExperimentsIT {
 
     /** Identities, budgets and quotas are freed in three passes of the maintenance, which runs every ten seconds. */
     private long settledHeap() throws Exception {
-        Thread.sleep(Duration.ofSeconds(35).toMillis());
+        Thread.sleep(Duration.ofSeconds(35));
         return heap();
     }
 

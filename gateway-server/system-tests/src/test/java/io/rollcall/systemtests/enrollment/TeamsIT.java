@@ -178,7 +178,7 @@ class TeamsIT {
                 creation(b, team + "-a")));
 
         assertThat(results).isIn(List.of("ok", "ok"), List.of(adopt ? "ok" : "prefix_in_use", "ok"));
-        awaitOwner(b, team + "-a", results.get(0).equals("ok") ? team : "none");
+        awaitOwner(b, team + "-a", results.getFirst().equals("ok") ? team : "none");
     }
 
     private static void raceWithTheDeletion(ApiClient a, ApiClient b, String team) throws Exception {
@@ -186,7 +186,7 @@ class TeamsIT {
         List<String> results = together(List.of(() -> a.send("DELETE /teams/" + team, ""), creation(b, team + "-a")));
 
         assertThat(results).isIn(List.of("ok", "ok"), List.of("team_not_empty", "ok"));
-        if (results.get(0).equals("ok")) { // A namespace that named the deleted team could not be adopted.
+        if (results.getFirst().equals("ok")) { // A namespace that named the deleted team could not be adopted.
             a.ok("POST /teams", "{'name': '%s', 'adopt': true}".formatted(team));
         }
         awaitOwner(b, team + "-a", team);

@@ -50,7 +50,7 @@ final class Tenant implements AutoCloseable {
                 .isZero();
         // In a gateway cluster, the owner may not have received the new namespace yet.
         RegisterNodeResponse first = await().ignoreException(StatusRuntimeException.class)
-                .until(() -> register(channel, NODE, 11), reply -> true);
+                .until(() -> register(channel, NODE, 11), _ -> true);
         assertThat(first.getIsBootstrap()).isTrue();
         assertThat(first.getEpoch()).isOne();
         reportLeader(channel, NODE, 11, 7);
@@ -67,7 +67,7 @@ final class Tenant implements AutoCloseable {
     }
 
     void awaitDisconnected() {
-        assertThatThrownBy(() -> watch.forEachRemaining(message -> {})).hasMessageNotContaining("DEADLINE_EXCEEDED");
+        assertThatThrownBy(() -> watch.forEachRemaining(_ -> {})).hasMessageNotContaining("DEADLINE_EXCEEDED");
         await("the connection to close").until(() -> channel.channel().getState(false) != ConnectivityState.READY);
     }
 

@@ -235,7 +235,7 @@ class ThrowawayIT {
         start();
         JsonNode created = cli.ok(CREATE + " --join-token --uses 3 --ephemeral --json")
                 .json()
-                .get(0);
+                .getFirst();
         assertThat(created.at("/join_token/max_uses").asInt()).isEqualTo(3);
         assertThat(created.at("/join_token/ephemeral").asBoolean()).isTrue();
         assertThat(cli.ok(CREATE).out()).contains("unchanged");

@@ -191,7 +191,7 @@ class AdapterTlsIT {
     @EnumSource
     void p1_aMember_acceptsOnlyNodesOfItsNamespace(Adapter adapter) throws Exception {
         start(adapter, settings(1, "true"));
-        int port = ports(settings(1, "true")).get(0);
+        int port = ports(settings(1, "true")).getFirst();
         PeerCredentials peers = new PeerCredentials(admin.gateway().certs());
         Map<String, SocketFactory> refused = new HashMap<>(Map.of("plain text", SocketFactory.getDefault()));
         peers.invalid().forEach((description, context) -> refused.put(description, context.getSocketFactory()));
@@ -214,7 +214,7 @@ class AdapterTlsIT {
         try (MemberProcess member =
                 new MemberProcess(adapter.framework(), 1, settings(1, "true"), dir.resolve("storage"), false)) {
             await().until(() -> member.status().isPresent());
-            int port = ports(settings(1, "true")).get(0);
+            int port = ports(settings(1, "true")).getFirst();
             var certs = admin.gateway().certs();
             Instant expiry = Instant.now().plusSeconds(20);
             SSLContext peer = new PeerCredentials(certs)
@@ -238,7 +238,7 @@ class AdapterTlsIT {
 
         assertThat(new LoopbackTraffic(ports).contains(Framework.PAYLOAD, second::serve))
                 .isTrue();
-        assertAccepts(adapter, ports.get(0), SocketFactory.getDefault());
+        assertAccepts(adapter, ports.getFirst(), SocketFactory.getDefault());
     }
 
     @ParameterizedTest
@@ -284,7 +284,7 @@ class AdapterTlsIT {
     }
 
     private void assertRefusesOtherEnrolledIdentities(Adapter adapter, String namespace) throws Exception {
-        int port = ports(enrolling(namespace, 1)).get(0);
+        int port = ports(enrolling(namespace, 1)).getFirst();
         for (String identity : List.of("node/9", "reader/9", "operator/9")) {
             try (GatewayClient peer = GatewayClient.builder()
                     .enroll(admin.token(namespace, identity).format(), dir.resolve(identity))
@@ -377,7 +377,7 @@ class AdapterTlsIT {
     void p3_aMember_refusesARevokedNode_withinTwoMinutes(Adapter adapter) throws Exception {
         String namespace = admin.newNamespace();
         start(adapter, enrolling(namespace, 1));
-        int port = ports(enrolling(namespace, 1)).get(0);
+        int port = ports(enrolling(namespace, 1)).getFirst();
         for (int id : List.of(2, 3)) {
             Enrollment.in(dir.resolve("node-" + id), JvmSetup.TIMEOUT)
                     .enroll(admin.token(namespace, 1).format());
@@ -422,10 +422,10 @@ class AdapterTlsIT {
         RaftProperties ratis = RatisFramework.properties(settings, dir.resolve("ratis"));
         Parameters ownTls = new Parameters();
         GrpcConfigKeys.Server.setTlsConf(ownTls, new GrpcTlsConfig(dir.toFile(), dir.toFile(), dir.toFile(), false));
-        assertThatThrownBy(() -> RatisMember.start(ratis, ownTls, group -> new BaseStateMachine()))
+        assertThatThrownBy(() -> RatisMember.start(ratis, ownTls, _ -> new BaseStateMachine()))
                 .hasMessageContaining("cannot be combined with the parameter");
         ratis.set("raft.datastream.type", "NETTY");
-        assertThatThrownBy(() -> RatisMember.start(ratis, group -> new BaseStateMachine()))
+        assertThatThrownBy(() -> RatisMember.start(ratis, _ -> new BaseStateMachine()))
                 .hasMessageContaining("cannot secure data streams");
 
         JGroups.ChannelMember jgroups = new JGroups.ChannelMember(JGroups.rollcallPing(settings, ""));

@@ -135,7 +135,7 @@ class ClusterMemberIT {
         first.reportReady(first.awaitStart(TIMEOUT), TIMEOUT);
         ClusterMember second = inMemory(2);
         second.reportReady(second.awaitStart(TIMEOUT), TIMEOUT);
-        GatewayClient reader = clients.get(0);
+        GatewayClient reader = clients.getFirst();
 
         second.reportLeader(2, OptionalLong.empty());
         await().until(() -> reader.leader().conflict().isPresent());
@@ -152,7 +152,7 @@ class ClusterMemberIT {
     void l3_aLeaderThatStepsDown_withdrawsItsRecord_andCorrectsDelayedRequests() throws Exception {
         ClusterMember member = inMemory(1);
         member.reportReady(member.awaitStart(TIMEOUT), TIMEOUT);
-        GatewayClient reader = clients.get(0);
+        GatewayClient reader = clients.getFirst();
         member.reportLeader(1, OptionalLong.of(7));
         Node leader = await().until(() -> reader.leader().leader(), Optional::isPresent)
                 .orElseThrow();
@@ -177,8 +177,8 @@ class ClusterMemberIT {
     @Test
     void b9_anUnreadyMember_correctsADelayedReadyReport() throws Exception {
         ClusterMember member = inMemory(1);
-        member.start(start -> {});
-        Callable<Node> listed = () -> clients.get(0).nodes().find(1).orElseThrow();
+        member.start(_ -> {});
+        Callable<Node> listed = () -> clients.getFirst().nodes().find(1).orElseThrow();
 
         member.setReady(false);
 
@@ -193,9 +193,9 @@ class ClusterMemberIT {
     void h1_aMemberWithADisk_isExpectedUntilItRetires() throws Exception {
         GatewayClient operator = client(namespace.operatorDirectory());
         ClusterMember first = onDisk(1);
-        first.start(start -> {});
+        first.start(_ -> {});
         ClusterMember second = onDisk(2);
-        second.start(start -> {});
+        second.start(_ -> {});
 
         second.retire();
         assertThat(HealthCalls.summary(operator))

@@ -178,18 +178,18 @@ class EndingsIT {
         List<Cell> cells = new ArrayList<>();
         List<List<String>> table = table(PROGRAMS);
         for (List<String> row : table.subList(1, table.size())) {
-            Program program = programs.prepare(row.get(0));
+            Program program = programs.prepare(row.getFirst());
             for (Ending ending : Ending.values()) {
-                String outcome = row.get(table.get(0).indexOf(ending.heading));
+                String outcome = row.get(table.getFirst().indexOf(ending.heading));
                 if (!outcome.equals("-")) {
-                    cells.add(new Cell(row.get(0), program, ending, outcome));
+                    cells.add(new Cell(row.getFirst(), program, ending, outcome));
                 }
             }
         }
         List<ManagedNamespace> ended = runAll(cells);
         gateway.gateway().elapse(ManagedNamespace.FAULT);
         Map<String, List<String>> outcomes = table(OUTCOMES).stream()
-                .collect(Collectors.toMap(row -> row.get(0), row -> row.subList(1, row.size())));
+                .collect(Collectors.toMap(row -> row.getFirst(), row -> row.subList(1, row.size())));
 
         SoftAssertions softly = new SoftAssertions();
         try (Prometheus prometheus = startPrometheus()) {
@@ -234,11 +234,11 @@ class EndingsIT {
         Program program = programs.prepare(row);
         List<List<String>> table = table(PROGRAMS);
         List<String> outcomes = table.stream()
-                .filter(cells -> cells.get(0).equals(row))
+                .filter(cells -> cells.getFirst().equals(row))
                 .findFirst()
                 .orElseThrow();
         for (Ending ending : Ending.values()) {
-            String outcome = outcomes.get(table.get(0).indexOf(ending.heading));
+            String outcome = outcomes.get(table.getFirst().indexOf(ending.heading));
             if (outcome.equals("-")) {
                 continue;
             }
@@ -311,7 +311,7 @@ class EndingsIT {
                         .with(NamespaceKey.CREDENTIAL_LIFETIME, Duration.ofSeconds(30))
                         .withInitialTimeouts(NamespaceSettings.NONE));
         try (ChildProcess node = startServing(program, namespace)) {
-            int id = namespace.nodes().get(0).id();
+            int id = namespace.nodes().getFirst().id();
             node.pause();
             namespace
                     .poll("the expiry")

@@ -90,7 +90,7 @@ abstract class FrameworkScenarios {
         List<Framework.Member> members = startConcurrently(3);
 
         assertOneCluster(members);
-        members.get(0).serve();
+        members.getFirst().serve();
         await().untilAsserted(() -> assertThat(leaderId())
                 .hasValueSatisfying(
                         id -> assertThat(members.get(id - 1).isLeader()).isTrue()));

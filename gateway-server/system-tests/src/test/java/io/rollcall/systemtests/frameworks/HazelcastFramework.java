@@ -89,7 +89,7 @@ final class HazelcastFramework implements Framework {
         public String data() {
             Map<Integer, UUID> map = hazelcast.getMap("random");
             return IntStream.range(0, 20)
-                    .mapToObj(key -> map.computeIfAbsent(key, missing -> UUID.randomUUID()))
+                    .mapToObj(key -> map.computeIfAbsent(key, _ -> UUID.randomUUID()))
                     .toList()
                     .toString();
         }

@@ -305,7 +305,7 @@ class HazelcastIT extends InMemoryScenarios {
                     .setProperty("hazelcast.merge.first.run.delay.seconds", "1")
                     .setProperty("hazelcast.merge.next.run.delay.seconds", "2")
                     .setProperty("hazelcast.wait.seconds.before.join", "0");
-            discoveryOf(config).setNodeFilter(node -> canDiscover.get());
+            discoveryOf(config).setNodeFilter(_ -> canDiscover.get());
             members.add(start(config));
         }
         assertOneCluster(List.copyOf(members));
@@ -323,7 +323,7 @@ class HazelcastIT extends InMemoryScenarios {
         await().until(() -> members.stream().allMatch(member -> member.memberCount() == 2));
         await().untilAsserted(() -> {
             assertThat(operator.leader().conflict()).isEmpty();
-            assertThat(leaderId()).contains(members.get(0).isLeader() ? 1 : 2);
+            assertThat(leaderId()).contains(members.getFirst().isLeader() ? 1 : 2);
         });
     }
 

@@ -50,7 +50,7 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
 
         operator.resetBootstrap(
                 "end the epoch", true, operator.stats().revision().epoch());
-        assertExits(members.get(0), "epoch has ended");
+        assertExits(members.getFirst(), "epoch has ended");
     }
 
     private static void assertExits(MemberProcess member, String reason) throws InterruptedException {
@@ -122,7 +122,7 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
             for (Node node : view().nodes().values()) {
                 new Socket(node.host(), node.port()).close(); // Every member accepts a probe, not only the first.
             }
-            String data = members.get(0).data();
+            String data = members.getFirst().data();
             ofRestarted.redirect(CLOSED_PORT);
             ofOthers.redirect(CLOSED_PORT);
             assertEpochLasts(NODE_TIMEOUT.multipliedBy(3));

@@ -58,8 +58,8 @@ class JGroupsIT extends InMemoryScenarios {
         ChannelMember joiner = member(settings(2), "async_discovery=\"true\" num_discovery_runs=\"3\"");
         ProtocolStack stack = joiner.channel.getProtocolStack();
         stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(2).setJoinTimeout(100);
-        Filter requests = new Filter(message -> true);
-        Filter joins = new Filter(message -> true);
+        Filter requests = new Filter(_ -> true);
+        Filter joins = new Filter(_ -> true);
         stack.insertProtocol(requests, ProtocolStack.Position.BELOW, ROLLCALL_PING.class);
         stack.insertProtocol(joins, ProtocolStack.Position.BELOW, GMS.class);
 
@@ -210,7 +210,7 @@ class JGroupsIT extends InMemoryScenarios {
     void theWarningOfAWaitingNode_namesItsVersion() throws Exception {
         discard(member(settings(1), "").connect()).discardAll(true);
 
-        startProcesses(2).get(0).process().awaitText("and JGroups " + Version.major + "." + Version.minor + ",");
+        startProcesses(2).getFirst().process().awaitText("and JGroups " + Version.major + "." + Version.minor + ",");
     }
 
     @Override

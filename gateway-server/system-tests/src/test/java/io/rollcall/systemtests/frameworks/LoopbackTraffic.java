@@ -38,7 +38,7 @@ record LoopbackTraffic(List<Integer> ports) {
                 List.of("/usr/bin/python3", "-c", CAPTURE.formatted(END, ports, text)), Map.of())) {
             capture.awaitLine("capturing");
             action.execute();
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(0))) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.getFirst())) {
                 socket.getOutputStream().write(END.getBytes(US_ASCII));
                 return capture.awaitLine("found:").endsWith("True");
             }

@@ -27,7 +27,7 @@ final class LoopingNode {
 
     public static void main(String[] arguments) throws Exception {
         int port = Integer.parseInt(arguments[1]);
-        try (ServerSocket answersProbes = new ServerSocket(port, 100, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket _ = new ServerSocket(port, 100, InetAddress.getByName("127.0.0.1"));
                 GatewayClient client = GatewayClient.builder()
                         .credentials(NodeCredentials.fromDirectory(Path.of(arguments[0])))
                         .build()) {

@@ -57,7 +57,7 @@ final class MemberProcess implements AutoCloseable {
     Optional<Status> status() {
         return process.lines().stream()
                 .filter(line -> line.startsWith(STATUS))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(line -> line.split(" "))
                 .map(words -> new Status(
                         words[1],

@@ -75,7 +75,7 @@ final class PekkoFramework implements Framework {
     /** Restores Pekko's default intervals, and slows down its timer thread. */
     @Override
     public Framework forManyMembers() {
-        return (id, settings, storage) -> start(settings, """
+        return (_, settings, _) -> start(settings, """
                 pekko.scheduler.tick-duration = 100ms
                 pekko.cluster {
                   scheduler.tick-duration = 100ms
@@ -180,7 +180,7 @@ final class PekkoFramework implements Framework {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .matchAny(request -> Patterns.pipe(clusterId, getContext().getDispatcher())
+                    .matchAny(_ -> Patterns.pipe(clusterId, getContext().getDispatcher())
                             .to(getSender()))
                     .build();
         }

@@ -84,7 +84,7 @@ class PekkoIT extends InMemoryScenarios {
         String settings = "pekko.cluster.min-nr-of-members = 2, rollcall.targets = [\"127.0.0.1:1\", \"%s\"]"
                 .formatted(gateway.target());
         CompletableFuture<Integer> nodesWhenFirstIsReady = ready(create(1, settings))
-                .thenApply(done -> operator.nodes().nodes().size());
+                .thenApply(_ -> operator.nodes().nodes().size());
         await().until(() -> leaderId().isPresent());
 
         assertThat(ready(create(2, settings))).succeedsWithin(JvmSetup.TIMEOUT);
@@ -103,7 +103,7 @@ class PekkoIT extends InMemoryScenarios {
                         "list",
                         () -> whileLeaving
                                 .completeAsync(() -> operator.nodes().nodes())
-                                .thenApply(nodes -> Done.done()));
+                                .thenApply(_ -> Done.done()));
 
         PekkoFramework.terminate(system);
 
@@ -296,7 +296,7 @@ class PekkoIT extends InMemoryScenarios {
         }
         assertOneCluster(members);
         systems.sort(Comparator.comparing(PekkoIT::addressOf, Address.addressOrdering()));
-        awaitSoleLeader(systems.get(0));
+        awaitSoleLeader(systems.getFirst());
         return systems;
     }
 
@@ -426,7 +426,7 @@ class PekkoIT extends InMemoryScenarios {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .matchAny(message -> {
+                    .matchAny(_ -> {
                         throw new AssertionError("a test");
                     })
                     .build();

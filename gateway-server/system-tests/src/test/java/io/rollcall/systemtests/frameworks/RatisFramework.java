@@ -35,7 +35,7 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisFramework implements Framework {
     @Override
     public Running start(int id, Map<String, String> settings, Path storage) throws Exception {
-        return new Running(RatisMember.start(properties(settings, storage), group -> new Values()));
+        return new Running(RatisMember.start(properties(settings, storage), _ -> new Values()));
     }
 
     @Override

@@ -419,7 +419,7 @@ class RatisIT extends FrameworkScenarios {
         };
 
         Future<RatisMember> joining = threads.submit(() ->
-                closedAfterTest(RatisMember.start(RatisFramework.properties(settings(2), storage(2)), group -> slow)));
+                closedAfterTest(RatisMember.start(RatisFramework.properties(settings(2), storage(2)), _ -> slow)));
 
         assertThat(joining).succeedsWithin(JvmSetup.TIMEOUT);
         assertThat(peerIds(1)).hasSize(2);
@@ -501,9 +501,9 @@ class RatisIT extends FrameworkScenarios {
     @Tag("long")
     void aSecondProcessWithTheSameStorage_fails_withoutReplacingTheRunningMember() throws Exception {
         formGroup(1);
-        long incarnation = operator.nodes().nodes().get(0).incarnation();
+        long incarnation = operator.nodes().nodes().getFirst().incarnation();
 
-        ChildProcess second = startProcesses(1).get(0).process();
+        ChildProcess second = startProcesses(1).getFirst().process();
 
         assertThat(second.exitCode()).isEqualTo(1);
         assertThat(operator.nodes().nodes()).extracting(Node::incarnation).containsExactly(incarnation);
@@ -586,7 +586,7 @@ class RatisIT extends FrameworkScenarios {
 
     private void start(int id, RaftProperties properties, Parameters parameters) throws Exception {
         Future<RatisMember> member =
-                inBackground(() -> RatisMember.start(properties, parameters, group -> new SnapshotValues()));
+                inBackground(() -> RatisMember.start(properties, parameters, _ -> new SnapshotValues()));
         running.put(id, closedAfterTest(new Running(result(member))));
     }
 

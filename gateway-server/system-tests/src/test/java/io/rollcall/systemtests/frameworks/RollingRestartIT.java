@@ -106,7 +106,7 @@ class RollingRestartIT {
 
     @Test
     void hazelcast_keepsItsEntries() throws Exception {
-        assertKeepsEntries(hazelcast("5.7.0"), member -> {});
+        assertKeepsEntries(hazelcast("5.7.0"), _ -> {});
     }
 
     @ParameterizedTest

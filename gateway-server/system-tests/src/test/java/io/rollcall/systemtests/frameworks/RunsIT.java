@@ -136,7 +136,7 @@ class RunsIT {
             assertThat(cli.ok("status lab --check").out()).doesNotContain("warning:", "problem:");
 
             if (hasFaults && run == 3) {
-                survivors.remove(0).kill();
+                survivors.removeFirst().kill();
             } else if (hasFaults && run == 6) {
                 gateway.close();
             }

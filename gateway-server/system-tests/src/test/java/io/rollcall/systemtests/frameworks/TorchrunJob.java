@@ -117,7 +117,7 @@ public final class TorchrunJob implements AutoCloseable {
 
     Step latestStep(int id) throws IOException {
         List<Step> steps = steps(id);
-        return steps.get(steps.size() - 1);
+        return steps.getLast();
     }
 
     private List<Step> steps(int id) throws IOException {

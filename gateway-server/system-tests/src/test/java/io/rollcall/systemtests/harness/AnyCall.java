@@ -101,7 +101,7 @@ public final class AnyCall extends ClientCall.Listener<byte[]> {
     public String collectFor(Duration time) throws Exception {
         try {
             closed.get(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             call.cancel("the test stopped waiting", null);
             closed.get();
         }

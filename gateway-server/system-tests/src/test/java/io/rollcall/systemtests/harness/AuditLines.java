@@ -52,7 +52,7 @@ public final class AuditLines {
     }
 
     public List<JsonNode> of(String event) {
-        return of(event, line -> true);
+        return of(event, _ -> true);
     }
 
     public List<JsonNode> of(String event, Predicate<JsonNode> filter) {
@@ -79,7 +79,7 @@ public final class AuditLines {
     public JsonNode awaitAfter(int skipped, String event, Predicate<JsonNode> filter) {
         return Awaitility.await("an audit record for the event " + event)
                 .until(() -> after(skipped, event, filter), found -> !found.isEmpty())
-                .get(0);
+                .getFirst();
     }
 
     /**

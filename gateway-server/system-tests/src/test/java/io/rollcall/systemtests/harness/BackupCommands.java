@@ -14,7 +14,7 @@ public final class BackupCommands {
     public static String run(int exitCode, GatewayBuilder gateway, String... command) {
         if (exitCode == 0 && command[0].equals("restore")) {
             // The namespaces must come from the backup.
-            gateway.clusterConfig().ifPresent(config -> config.applyOnce(file -> {}));
+            gateway.clusterConfig().ifPresent(config -> config.applyOnce(_ -> {}));
         }
         return run(exitCode, Stream.concat(Stream.of(command), gateway.arguments().stream()));
     }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /** A process started by a test, with its captured output. Closing this object kills the process. */
@@ -209,7 +208,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     public int exitCode() throws InterruptedException {
-        if (!process.waitFor(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(JvmSetup.TIMEOUT)) {
             process.destroyForcibly();
             throw new AssertionError("the process did not exit within " + JvmSetup.TIMEOUT + "; its output: " + lines);
         }

@@ -58,7 +58,7 @@ public final class ConsoleHttp {
     public static SSLContext trusting(Path ca) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
-        trusted.setCertificateEntry("ca", PemFile.certificates("the CA", ca).get(0));
+        trusted.setCertificateEntry("ca", PemFile.certificates("the CA", ca).getFirst());
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");

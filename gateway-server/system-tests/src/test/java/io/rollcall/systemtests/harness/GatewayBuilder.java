@@ -159,7 +159,7 @@ public final class GatewayBuilder {
                 .matcher(String.join("\n", options))
                 .results()
                 .map(match -> match.group(1))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     /** Issues any certificates that do not exist yet, and returns the gateway's command-line arguments. */

@@ -93,12 +93,16 @@ public final class HaProxy implements AutoCloseable {
                                 source))
                 .collect(Collectors.joining());
         return blocks("Configure HAProxy")
-                .get(0)
+                .getFirst()
                 .replace("bind :8090", "bind 127.0.0.1:" + port)
                 .replaceFirst("(?m)(^ +server .*\n)+", servers)
                 .replace(
                         "gateway/ca.pem",
-                        gateways.get(0).certs().dir().resolve("gateway/ca.pem").toString());
+                        gateways.getFirst()
+                                .certs()
+                                .dir()
+                                .resolve("gateway/ca.pem")
+                                .toString());
     }
 
     private static String libraries() throws IOException {

@@ -116,7 +116,7 @@ public final class MemberNode implements SessionListener, AutoCloseable {
         Instant now = Instant.now().plus(credit);
         try (GatewayClient observer = GatewayClient.builder()
                 .target(owner.target())
-                .credentials(NodeCredentials.fromDirectory(members.get(0).credentials))
+                .credentials(NodeCredentials.fromDirectory(members.getFirst().credentials))
                 .build()) {
             awaitHeartbeats(members, observer, now);
         }

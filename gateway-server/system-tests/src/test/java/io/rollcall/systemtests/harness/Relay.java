@@ -76,7 +76,7 @@ public final class Relay implements AutoCloseable {
             while (true) {
                 connect(listening.accept());
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             closeConnections(); // accept() fails once the relay has been closed.
         }
     }
@@ -85,7 +85,7 @@ public final class Relay implements AutoCloseable {
         Socket server;
         try {
             server = new Socket(InetAddress.getLoopbackAddress(), serverPort.getAsInt());
-        } catch (IOException e) {
+        } catch (IOException _) {
             client.close(); // The server refused the connection.
             return;
         }
@@ -106,9 +106,9 @@ public final class Relay implements AutoCloseable {
                 hook.beforeChunk();
                 out.write(chunk, 0, length);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // One side disconnected. Closing both sockets propagates the disconnect to the other side.
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             open.remove(from);

@@ -146,7 +146,7 @@ public abstract class RunningGateway implements AutoCloseable {
     }
 
     private Optional<String> lastAssignment() {
-        return log().stream().filter(line -> line.endsWith(" of 64 slots")).reduce((before, last) -> last);
+        return log().stream().filter(line -> line.endsWith(" of 64 slots")).reduce((_, last) -> last);
     }
 
     private static int slots(String line) {

@@ -25,7 +25,7 @@ public final class Script {
      */
     public static Result run(String name, Object... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(name.split(" ")));
-        command.set(0, Checkout.path("scripts/" + command.get(0)).toString());
+        command.set(0, Checkout.path("scripts/" + command.getFirst()).toString());
         for (Object argument : arguments) {
             command.add(argument.toString());
         }

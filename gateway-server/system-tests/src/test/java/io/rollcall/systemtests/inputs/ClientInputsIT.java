@@ -72,7 +72,7 @@ class ClientInputsIT {
 
     private static byte[] part(String description) throws Exception {
         List<String> words = List.of(description.split(":"));
-        String text = PARTS.get(words.get(0));
+        String text = PARTS.get(words.getFirst());
         for (String change : words.subList(1, words.size())) {
             text = switch (change) {
                 case "bare" -> text.stripTrailing();
@@ -99,7 +99,7 @@ class ClientInputsIT {
                 default -> text;
             };
         }
-        return switch (words.get(words.size() - 1)) {
+        return switch (words.getLast()) {
             case "der" -> Base64.getMimeDecoder().decode(text.replaceAll("-----.*-----", ""));
             case "utf16" -> text.getBytes(UTF_16);
             case "utf16le" -> text.getBytes(UTF_16LE);

@@ -154,7 +154,7 @@ class InputLimitsIT {
     @Test
     void configuration() throws Exception {
         Path config = files.yaml.resolveSibling("limits.yaml");
-        Attempt check = unused -> command("check-config", "--config", config.toString());
+        Attempt check = _ -> command("check-config", "--config", config.toString());
         String yaml = files.original(files.yaml);
         assertLimit(3 * MIB, "exit 0", "limit of 3 MiB", size -> {
             Files.writeString(config, padded(yaml, "# a comment\n", "", size));
@@ -182,9 +182,8 @@ class InputLimitsIT {
                         .run("namespace list")
                         .toString());
         Path node = files.alpha.nodeDirectory(5);
-        Attempt list =
-                unused -> AdminCli.run("node list", "--target", gateway.target(), "--credentials", node.toString())
-                        .toString();
+        Attempt list = _ -> AdminCli.run("node list", "--target", gateway.target(), "--credentials", node.toString())
+                .toString();
         String certificate = Files.readString(node.resolve("cert.pem"));
         assertLimit(MIB, "exitCode=0", "limit of 1 MiB", size -> {
             Files.writeString(node.resolve("cert.pem"), padded("", certificate, "", size));

@@ -94,7 +94,7 @@ class BalancerIT {
                             .statusCode())
                     .isEqualTo(401);
             assertThat(new AuditLines(gateway.dataDir())
-                            .await("sign-in", line -> true)
+                            .await("sign-in", _ -> true)
                             .path("from")
                             .asText())
                     .isEqualTo("127.0.0.1");

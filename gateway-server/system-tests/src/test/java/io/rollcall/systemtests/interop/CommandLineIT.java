@@ -518,7 +518,7 @@ class CommandLineIT {
     void aCommand_whoseOutputCannotBeWritten_stopsAndFails(String line) throws Exception {
         PrintWriter closed = new PrintWriter(new StringWriter());
         closed.close();
-        try (Command command = new Command(err -> closed, withGatewayOptions(node("zeta", 1), line.split(" ")))) {
+        try (Command command = new Command(_ -> closed, withGatewayOptions(node("zeta", 1), line.split(" ")))) {
             assertThat(command.awaitExit(EXIT_WRITE_FAILED))
                     .singleElement()
                     .asString()

@@ -139,7 +139,7 @@ class DemoClusterIT {
 
     private static void stop(List<DemoMember> nodes) throws Exception {
         while (!nodes.isEmpty()) {
-            nodes.remove(0).stop().close();
+            nodes.removeFirst().stop().close();
         }
     }
 

@@ -95,7 +95,7 @@ class HostApplicationsIT {
         try (ChildProcess host = start(credentials, targets, "-jar", project + "/target/node-1.jar")) {
             host.awaitLine("registered");
             HttpRequest request = HttpRequest.newBuilder(
-                            URI.create("http://127.0.0.1:" + nodes().get(0).port()))
+                            URI.create("http://127.0.0.1:" + nodes().getFirst().port()))
                     .timeout(JvmSetup.TIMEOUT)
                     .build();
 
@@ -161,7 +161,7 @@ class HostApplicationsIT {
             Files.write(bootstrap, command.lines());
         }
 
-        try (ServingNode service = new ServingNode(2, namespace.nodeDirectory(2), call -> {})) {
+        try (ServingNode service = new ServingNode(2, namespace.nodeDirectory(2), _ -> {})) {
             service.join(
                     GATEWAY.gateway().target(),
                     NodeDescription.of("127.0.0.1", service.port()).notLeaderEligible());

@@ -60,7 +60,7 @@ class KeycloakGuideIT {
                                 gateway.certs().namespace("alpha").operatorDirectory()))
                         .build()) {
             ChildProcess first = start(guide, gateway, 1);
-            Node listed = operator.nodes().nodes().get(0);
+            Node listed = operator.nodes().nodes().getFirst();
             new Socket(listed.host(), listed.port()).close(); // A waiting node probes a member in this way.
             ChildProcess second = start(guide, gateway, 2);
             assertThat(first.lines()).noneMatch(line -> line.contains("failed accepting connection"));

@@ -65,13 +65,13 @@ class LastClientIT {
             earlier.close(); // This must not count as another client.
             GatewayClient client = register(args);
             CompletableFuture<Boolean> listening = new CompletableFuture<>();
-            WatchListener blocked = view -> {
+            WatchListener blocked = _ -> {
                 listening.complete(true);
                 new CompletableFuture<Void>().join(); // This ignores interrupts.
             };
             switch (Closing.valueOf(args[0])) {
                 case LAST_CLIENT -> {
-                    client.watch(view -> listening.complete(true));
+                    client.watch(_ -> listening.complete(true));
                     listening.join();
                     closeAndPrintThreads(client);
                 }
@@ -82,7 +82,7 @@ class LastClientIT {
                     assertThat(client.nodes().nodes()).hasSize(1);
                 }
                 case IN_A_LISTENER -> {
-                    client.watch(view -> {
+                    client.watch(_ -> {
                         closeAndPrintThreads(client);
                         listening.complete(true);
                     });

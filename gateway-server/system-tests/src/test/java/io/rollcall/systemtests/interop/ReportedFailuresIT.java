@@ -48,7 +48,7 @@ class ReportedFailuresIT {
     @ValueSource(strings = {"join", "register", "legacy"})
     void h2_aClientThatFails_reportsOnlyTheExceptionsType(String api) throws Exception {
         switch (api) {
-            case "join" -> first.join(NODE).start(start -> {});
+            case "join" -> first.join(NODE).start(_ -> {});
             case "register" -> first.register(NODE);
             default -> new DiscoveryNode(first).joinCluster(NODE);
         }
@@ -61,7 +61,7 @@ class ReportedFailuresIT {
     @Test
     void h2_anUpdateJustBeforeAFailure_isNotLost() throws Exception {
         ClusterMember member = first.join(NODE);
-        member.start(start -> {});
+        member.start(_ -> {});
         for (int step = 1; step <= 100; step++) {
             member.update(NODE.metadata(Map.of("step", Integer.toString(step))));
         }
@@ -69,7 +69,7 @@ class ReportedFailuresIT {
         member.fail(CAUSE);
 
         try (ClusterWatch watch = second.watch()) {
-            assertThat(watch.awaitView(view -> true, JvmSetup.TIMEOUT)
+            assertThat(watch.awaitView(_ -> true, JvmSetup.TIMEOUT)
                             .allNodes()
                             .get(1)
                             .metadata())
@@ -79,7 +79,7 @@ class ReportedFailuresIT {
 
     @Test
     void h2_b3_aFailedStart_isReported_andReleasesTheGrant() throws Exception {
-        assertThatThrownBy(() -> first.join(NODE).start(start -> {
+        assertThatThrownBy(() -> first.join(NODE).start(_ -> {
                     throw CAUSE;
                 }))
                 .isSameAs(CAUSE);
@@ -90,7 +90,7 @@ class ReportedFailuresIT {
 
     @Test
     void h2_anInterruptedStart_isAnOrderlyStop() {
-        assertThatThrownBy(() -> first.join(NODE).start(start -> {
+        assertThatThrownBy(() -> first.join(NODE).start(_ -> {
                     throw new InterruptedException();
                 }))
                 .isInstanceOf(InterruptedException.class);
@@ -101,7 +101,7 @@ class ReportedFailuresIT {
     @Test
     void h2_b10_aFailedMember_doesNotDelayTheNextRun_butStaysAFault() throws Exception {
         ClusterMember failing = first.join(NODE.run("seed-1"));
-        failing.start(start -> {});
+        failing.start(_ -> {});
         ClusterMember next = second.join(NodeDescription.of("10.0.0.2", 5000).run("seed-2"));
         failing.fail(CAUSE);
 

@@ -66,7 +66,7 @@ class CheckConfigIT {
             List<String> items =
                     output.lines().filter(line -> line.contains(text)).toList();
             assertThat(items).as(output).hasSize(1);
-            return items.get(0).replaceFirst("^ +- ", "");
+            return items.getFirst().replaceFirst("^ +- ", "");
         }
     }
 

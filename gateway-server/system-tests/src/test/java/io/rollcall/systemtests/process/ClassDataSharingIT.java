@@ -89,8 +89,8 @@ class ClassDataSharingIT {
         List<String> first = createArchive();
         assertThat(archives()).hasSize(1).allMatch(name -> name.endsWith(".jsa"));
         assertThat(first)
-                .contains("-XX:SharedArchiveFile=" + target.resolve(archives().get(0)));
-        Path archive = target.resolve(archives().get(0));
+                .contains("-XX:SharedArchiveFile=" + target.resolve(archives().getFirst()));
+        Path archive = target.resolve(archives().getFirst());
         FileTime createdAt = Files.getLastModifiedTime(archive);
 
         assertThat(createArchive()).isEqualTo(first);

@@ -74,7 +74,7 @@ class OpenFilesIT {
                 assertThat(StatsCalls.refusal(existingChannel.channel()))
                         .as("existing connections keep working")
                         .isEmpty();
-                Thread.sleep(ACCEPT_RETRY_WAIT.toMillis());
+                Thread.sleep(ACCEPT_RETRY_WAIT);
             } finally {
                 for (Socket socket : sockets) {
                     socket.close();

@@ -155,7 +155,7 @@ class OutOfMemoryIT {
                 stub(channel).getNodes(GetNodesRequest.getDefaultInstance());
                 register(channel, 1, incarnation);
                 new ConsoleHttp(gateway).signIn("admin", gateway.consolePassword());
-            } catch (Exception expected) {
+            } catch (Exception _) {
                 Thread.onSpinWait(); // calls fail while the gateway is exiting
             }
         }
@@ -244,7 +244,7 @@ class OutOfMemoryIT {
 
     private static Map<String, String> largeMetadata(int node) {
         String value = (node + "-").repeat(500);
-        return IntStream.range(0, 15).boxed().collect(Collectors.toMap(key -> "key" + key, key -> value));
+        return IntStream.range(0, 15).boxed().collect(Collectors.toMap(key -> "key" + key, _ -> value));
     }
 
     /**

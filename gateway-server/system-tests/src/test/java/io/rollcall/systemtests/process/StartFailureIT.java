@@ -201,7 +201,7 @@ class StartFailureIT {
     @ParameterizedTest
     @ValueSource(strings = {"java.io.tmpdir", "io.netty.native.workdir", "org.sqlite.tmpdir"})
     void aDirectoryMountedWithNoexec_isReported(String property) throws Exception {
-        try (SmallDisk disk = new SmallDisk(dir.resolve("noexec"), "32m,noexec")) {
+        try (SmallDisk _ = new SmallDisk(dir.resolve("noexec"), "32m,noexec")) {
             String library = property.startsWith("org") ? "SQLite" : "netty-tcnative";
             assertNativeLibraryFailure(dir.resolve("noexec"), property, library);
         }

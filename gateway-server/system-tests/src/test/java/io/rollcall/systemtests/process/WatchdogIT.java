@@ -140,7 +140,7 @@ class WatchdogIT {
                 MemberChannel node3 = node(gateway, 3)) {
             register(node1, 1, 1);
             gateway.process().pause();
-            Thread.sleep(Duration.ofSeconds(seconds).toMillis());
+            Thread.sleep(Duration.ofSeconds(seconds));
             gateway.process().resume();
             assertThat(listed(node1)).containsExactly(1);
 
@@ -149,7 +149,7 @@ class WatchdogIT {
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
                             refused -> assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE)));
-            Thread.sleep(Duration.ofSeconds(seconds).toMillis());
+            Thread.sleep(Duration.ofSeconds(seconds));
             assertThat(gateway.process().isAlive()).isTrue();
             assertThat(health(node1)).isEqualTo(ServingStatus.SERVING);
             disk.free();

@@ -82,7 +82,7 @@ final class DocumentedSurface {
             if (line.startsWith("<!-- generated: ") || line.equals("<!-- end -->")) {
                 table = line.replaceAll("<!-- (generated: |end)| -->", "");
             } else if (!table.isEmpty() && cell.find()) {
-                String name = matches(CODE, 1, cell.group(1)).get(0);
+                String name = matches(CODE, 1, cell.group(1)).getFirst();
                 add(table, name, "");
                 if (table.equals("metrics")) {
                     matches(CODE, 1, line.split("\\|", -1)[3]).forEach(label -> add("labels", label, name));
@@ -181,11 +181,11 @@ final class DocumentedSurface {
         boolean isRecord = false;
         for (String line : lines("gateway-client/java/public-api.txt")) {
             if (!line.startsWith(" ")) {
-                type = matches(JAVA_TYPE, 1, line).get(0);
+                type = matches(JAVA_TYPE, 1, line).getFirst();
                 isRecord = line.contains("[Record");
                 add("Java", type, "");
             } else if (!isRecord || !line.contains(" " + type + "(")) {
-                add("Java", type + "." + matches(JAVA_MEMBER, 1, line).get(0), line.strip());
+                add("Java", type + "." + matches(JAVA_MEMBER, 1, line).getFirst(), line.strip());
             }
         }
     }

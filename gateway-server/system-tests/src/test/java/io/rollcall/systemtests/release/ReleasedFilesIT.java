@@ -63,7 +63,7 @@ class ReleasedFilesIT {
                 JsonNode shown = admin.ok(
                                 "namespace show --json " + expected.path("name").asText())
                         .json()
-                        .get(0);
+                        .getFirst();
                 assertThat(StoredFixtures.lost(expected, shown)).as("%s", shown).isEmpty();
             }
         }

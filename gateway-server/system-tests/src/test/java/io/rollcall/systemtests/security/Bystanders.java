@@ -59,7 +59,7 @@ final class Bystanders implements AutoCloseable {
         List<String> newLines = lines.subList(linesRead, lines.size());
         linesRead = lines.size();
         assertThat(revisions).as("revisions of alpha and beta").isEqualTo(before);
-        assertThat(revision(node)).isEqualTo(revisions.get(0));
+        assertThat(revision(node)).isEqualTo(revisions.getFirst());
         assertThat(newLines).noneMatch(line -> line.contains("Incident ")).noneMatch(line -> line.startsWith("\tat "));
     }
 

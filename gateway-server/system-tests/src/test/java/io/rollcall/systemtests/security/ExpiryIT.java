@@ -47,7 +47,7 @@ class ExpiryIT {
             gateway.clock().freeze();
             Instant now = gateway.clock().instant();
 
-            try (LongLivedClient expiring = client(gateway, files.alpha, 1, now.minusSeconds(1));
+            try (LongLivedClient _ = client(gateway, files.alpha, 1, now.minusSeconds(1));
                     LongLivedClient frozen = client(gateway, files.alpha, 3, now.plusSeconds(100));
                     LongLivedClient blocked = new LongLivedClient(gateway, files.alpha.node(2), 2)) {
 

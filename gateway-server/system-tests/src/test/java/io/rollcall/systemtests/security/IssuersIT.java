@@ -173,7 +173,7 @@ class IssuersIT {
                         "entra",
                         token -> entra.published()
                                 .signing()
-                                .get(0)
+                                .getFirst()
                                 .sign(token)
                                 .claim("iss", "https://sts.windows.net/x/")))
                 .isEqualTo("token: claim iss is 'https://sts.windows.net/x/' (expected: "

@@ -69,7 +69,7 @@ class OutboundProxyIT {
                     .onEtcd()
                     .options(
                             "--etcd-endpoints=http://etcd.test:"
-                                    + SharedEtcd.get().addresses().get(0).port(),
+                                    + SharedEtcd.get().addresses().getFirst().port(),
                             "--advertise-host=localhost",
                             "--oidc-issuer=" + issuer,
                             "--oidc-ca=" + caFile)

@@ -84,8 +84,8 @@ class RemoteJwksIT {
 
     @AfterEach
     void assertOtherTenantUnaffectedAndStop() throws Exception {
-        try (FakeJwksServer server = keyServer;
-                InProcessGateway running = gateway;
+        try (FakeJwksServer _ = keyServer;
+                InProcessGateway _ = gateway;
                 LongLivedClient client = otherTenant) {
             client.assertStillConnected();
         } finally {

@@ -86,7 +86,7 @@ class TlsScanIT {
 
     static Stream<Endpoint> endpoints() {
         return gateways.stream().flatMap(gateway -> {
-            String key = gateway == gateways.get(0) ? "EC" : "RSA";
+            String key = gateway == gateways.getFirst() ? "EC" : "RSA";
             Path credentialsDir = gateway.certs().namespace("alpha").nodeDirectory(1);
             return Stream.of(
                     new Endpoint("node port, " + key, gateway.port(), credentialsDir),

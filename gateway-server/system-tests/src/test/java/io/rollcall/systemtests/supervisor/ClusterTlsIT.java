@@ -81,7 +81,7 @@ class ClusterTlsIT {
         assertHoldsNoKey(first, cluster.dir.resolve("data"), backup);
         for (Machine machine : cluster.machines) {
             X509Certificate own = Pem.certificates(Files.readAllBytes(machine.volume.resolve("credentials/cert.pem")))
-                    .get(0);
+                    .getFirst();
             eventually("the expiry", () -> assertThat(own.getNotAfter()).isInThePast());
         }
         cluster.startAll();

@@ -113,12 +113,12 @@ class GaleraRecoveryIT {
             writers.forEach(writer -> writer.awaitLine("acknowledged"));
             Collections.shuffle(order, random);
             if (round == 2) {
-                beginTransferTo(order.get(0));
+                beginTransferTo(order.getFirst());
             }
             for (Machine machine : order) {
                 machine.kill();
                 // After about six seconds, the two survivors continue, so that the first node falls behind.
-                Thread.sleep(round == 2 ? 0 : random.nextInt(machine == order.get(0) ? 12_000 : 1_000));
+                Thread.sleep(round == 2 ? 0 : random.nextInt(machine == order.getFirst() ? 12_000 : 1_000));
             }
             for (ChildProcess writer : writers) {
                 writer.exitCode();

@@ -140,7 +140,7 @@ class HealthSituationsIT {
         List<Machine> members = fleet.etcd("stopped");
         stop(members.get(2));
         expect("stopped", "degraded", 2, 3, "went offline", () -> {
-            members.get(0).call("retire", members.get(2).address());
+            members.getFirst().call("retire", members.get(2).address());
             fleet.cli.ok("node revoke stopped 3 --reason retired --yes");
             assertRepaired("stopped", members.subList(0, 2));
         });
@@ -257,7 +257,7 @@ class HealthSituationsIT {
                 .mapToObj(id -> fleet.demoNode("JGROUPS", "scaled", id, TestPorts.reserve()))
                 .toList();
         fleet.awaitHealthy("scaled", 3);
-        nodes.get(0).terminate();
+        nodes.getFirst().terminate();
         expect("scaled", "healthy", 2, 2, "", () -> {});
     }
 

@@ -248,7 +248,7 @@ final class Machine {
     }
 
     private Stream<ProcessHandle> initProcess() {
-        return ProcessHandle.of(service.pid()).filter(it -> service.isAlive()).stream()
+        return ProcessHandle.of(service.pid()).filter(_ -> service.isAlive()).stream()
                 .flatMap(ProcessHandle::children);
     }
 

@@ -212,7 +212,7 @@ class MemberReplacementIT {
     private List<Machine> primaryFirst() throws InterruptedException {
         int id = Integer.parseInt(cluster.machine(1)
                 .call("at_primary", "db.hello().tags.rollcall")
-                .get(0));
+                .getFirst());
         return List.of(cluster.machine(id), cluster.machine(id % 3 + 1), cluster.machine((id + 1) % 3 + 1));
     }
 

@@ -100,7 +100,7 @@ final class MonitoredFleet implements AutoCloseable {
         cli.ok("namespace create " + namespace);
         List<Machine> members = List.of(machine(namespace, 1), machine(namespace, 2), machine(namespace, 3));
         awaitHealthy(namespace, 3);
-        ServerCluster.eventually("a write", () -> members.get(0).call("write", namespace));
+        ServerCluster.eventually("a write", () -> members.getFirst().call("write", namespace));
         return members;
     }
 

@@ -86,7 +86,7 @@ class RecipeAddressIT {
             List<String> words =
                     List.of(member.replace("ROUTE", machine.address()).split(" "));
 
-            Set<String> listeners = join(machine, words.get(0));
+            Set<String> listeners = join(machine, words.getFirst());
 
             assertThat(listeners).isEqualTo(expectedListeners(machine, words.subList(1, words.size())));
         }
@@ -283,7 +283,7 @@ class RecipeAddressIT {
         List<Integer> galeraPorts = machine.id == 1 ? List.of(4567) : List.of(4444, 4567, 4568);
         switch (server) {
             case ETCD -> ips.forEach(ip -> expected.add(ip + ":" + (port + 1)));
-            case GALERA -> galeraPorts.forEach(other -> expected.add(ips.get(0) + ":" + other));
+            case GALERA -> galeraPorts.forEach(other -> expected.add(ips.getFirst() + ":" + other));
             case MONGODB -> expected.add("127.0.0.1:" + port);
         }
         return expected;
@@ -307,7 +307,7 @@ class RecipeAddressIT {
     private void assertReplication() {
         eventually("a write", () -> {
             String key = UUID.randomUUID().toString();
-            members.get(0).callOnHost("write", key);
+            members.getFirst().callOnHost("write", key);
             for (Machine member : members.subList(1, members.size())) {
                 assertThat(member.callOnHost("keys")).contains(key);
             }

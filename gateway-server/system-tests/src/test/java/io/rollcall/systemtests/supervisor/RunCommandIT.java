@@ -291,7 +291,7 @@ class RunCommandIT {
         EpochFile epochFile = EpochFile.in(home(id));
         Files.writeString(epochFile.path(), "epoch=1 state=ready");
         NodeDescription description = NodeDescription.of("127.0.0.1", 7000 + id).metadata(metadata);
-        client.join(description, epochFile, new SessionListener() {}).start(start -> {});
+        client.join(description, epochFile, new SessionListener() {}).start(_ -> {});
         awaitListed(id, node -> !node.joining());
     }
 
@@ -384,7 +384,7 @@ class RunCommandIT {
         assertThat(operator.nodes().nodes()).isEmpty();
         assertThat(cli("status").out())
                 .contains("down, 0 of 1 ready", "node 1 reported a failure", "node 1 reports \"" + message);
-        JsonNode node = cli("node list --json").json().get(0);
+        JsonNode node = cli("node list --json").json().getFirst();
         assertThat(node.path("state").asText()).isEqualTo("failed");
         return node.required("since").asText();
     }
@@ -717,7 +717,7 @@ class RunCommandIT {
         setCheck(1, "false");
         await().until(() -> operator.nodes().nodes().isEmpty());
         setCheck(1, "head -c 1000000 /dev/zero");
-        awaitListed(1, node -> true);
+        awaitListed(1, _ -> true);
         assertThat(operator.stats().bootstrapInitiated()).isFalse();
 
         service.server().orElseThrow().destroy();

@@ -140,7 +140,7 @@ final class ServerCluster implements AutoCloseable {
         EpochFile epoch = EpochFile.in(Files.createTempDirectory(dir, "epoch"));
         Files.writeString(epoch.path(), "epoch=" + outsider.stats().revision().epoch() + " state=ready");
         ClusterMember member = outsider.join(NodeDescription.of(address, server.port), epoch, new SessionListener() {});
-        member.start(start -> {});
+        member.start(_ -> {});
         member.awaitView(view -> view.readyMembers().stream().anyMatch(node -> node.id() == 9), Duration.ofMinutes(1));
         return outsider;
     }

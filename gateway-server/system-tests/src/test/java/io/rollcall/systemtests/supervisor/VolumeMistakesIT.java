@@ -43,8 +43,8 @@ class VolumeMistakesIT {
         copies.forEach(copy -> copy.assertRefusedWith("this volume is a copy"));
         cluster.assertReady("a restore drill");
         cluster.killAll();
-        copies.get(0).start();
-        copies.get(0).assertRefusedWith("this volume is a copy");
+        copies.getFirst().start();
+        copies.getFirst().assertRefusedWith("this volume is a copy");
         SHARED.discard();
     }
 

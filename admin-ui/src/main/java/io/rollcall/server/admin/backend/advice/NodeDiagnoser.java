@@ -78,12 +78,12 @@ public record NodeDiagnoser(
         // identity is revoked or expired.
         boolean hasUnknownKey =
                 refusal.filter(it -> it.cause() == Reason.KEY_NOT_ENROLLED).isPresent();
-        return identity.filter(holder -> !hasUnknownKey)
+        return identity.filter(_ -> !hasUnknownKey)
                 .flatMap(this::lostAccess)
                 .or(() -> refusal.filter(LastRefusal::isVerified).map(verified -> refused(caller, verified)))
-                .or(() -> node.flatMap(listed -> likelyCause(caller)))
+                .or(() -> node.flatMap(_ -> likelyCause(caller)))
                 .or(() -> clockSkew(namespace, id)
-                        .filter(skew -> node.isEmpty() || node.get().status() != NodeStatus.ACTIVE)
+                        .filter(_ -> node.isEmpty() || node.get().status() != NodeStatus.ACTIVE)
                         .map(skew -> refused(caller, skew)))
                 .or(() -> refusal.map(unverified -> refused(caller, unverified)))
                 .or(() -> node.map(listed -> ofListed(namespace, listed)))
@@ -127,7 +127,7 @@ public record NodeDiagnoser(
     Optional<LastRefusal> clockSkew(NamespaceName namespace, NodeId id) {
         Optional<EnrolledIdentity> identity = identity(new NodeCaller(namespace, id));
         return identity.filter(holder -> lostAccess(holder).isEmpty())
-                .flatMap(holder -> refusals.clockSkewOf(namespace, id))
+                .flatMap(_ -> refusals.clockSkewOf(namespace, id))
                 .filter(refusal -> !hasRenewedSince(identity, refusal));
     }
 
@@ -231,7 +231,7 @@ public record NodeDiagnoser(
             return open.isEmpty() ? Diagnosis.UNSEEN : new Diagnosis(Stage.TOKEN, Optional.empty());
         }
         List<SessionEnd> ended = state.endedSessions().of(caller.node());
-        return !ended.isEmpty() && ended.get(0).reason().isRemoval()
+        return !ended.isEmpty() && ended.getFirst().reason().isRemoval()
                 ? Diagnosis.failed(
                         Stage.REGISTRATION, "the node has left or was evicted", "to rejoin, restart the node")
                 : new Diagnosis(Stage.REGISTRATION, Optional.empty());

@@ -151,19 +151,19 @@ final class RefusedNodes {
         List<Integer> ids = findings.stream().map(Finding::node).toList();
         // A caller whose key is not the one enrolled for this node ID may be a different machine, so identify it by its
         // address. The machine name that belongs to the ID would send the operator to the wrong machine.
-        String source = findings.get(0).source().replaceFirst(":\\d+$", "");
+        String source = findings.getFirst().source().replaceFirst(":\\d+$", "");
         String others = ids.size() > 1 ? ", and " + (ids.size() - 1) + " more" : "";
-        String subject = source.isEmpty() ? Issue.naming(ids) : "ID " + ids.get(0) + " from " + source + others;
+        String subject = source.isEmpty() ? Issue.naming(ids) : "ID " + ids.getFirst() + " from " + source + others;
         return new Issue(
                 severity,
                 "refused",
-                findings.get(0).summary().formatted(subject),
+                findings.getFirst().summary().formatted(subject),
                 findings.stream()
                         .map(Finding::since)
                         .min(Comparator.naturalOrder())
                         .orElseThrow(),
                 "a refused node may keep running, but other nodes cannot find it; 'rollcall doctor --credentials DIR' on its machine confirms the cause",
-                remedy(ids, findings.get(0).cause()),
+                remedy(ids, findings.getFirst().cause()),
                 "",
                 ids,
                 "");
@@ -171,7 +171,7 @@ final class RefusedNodes {
 
     /** A single node gets the remedy from its own page. For several nodes, the commands have a placeholder. */
     private String remedy(List<Integer> ids, Enum<?> cause) {
-        NodeId first = NodeId.of(ids.get(0));
+        NodeId first = NodeId.of(ids.getFirst());
         if (ids.size() == 1) {
             return diagnoser
                     .of(namespace, cluster.state(), first)

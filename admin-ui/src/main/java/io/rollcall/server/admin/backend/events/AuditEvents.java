@@ -61,7 +61,7 @@ public record AuditEvents(
             // The audit log has more matching events than were read for this page. The next page starts after this
             // page's last event. If this page ended with a replicated event that is older than all audit records read
             // so far, the unread records in between would appear on neither page. Drop such replicated events.
-            EventId last = logged.events().get(logged.events().size() - 1).id();
+            EventId last = logged.events().getLast().id();
             merged.removeIf(event -> event.id().compareTo(last) < 0);
         }
         merged.addAll(logged.events());
@@ -145,7 +145,7 @@ public record AuditEvents(
             throws IOException {
         EventId position = query.end();
         Predicate<ListedRecord> isListed = query.view() == EventView.RECORDS
-                ? record -> true
+                ? _ -> true
                 : new ActionOutcomes(audit.trail(), scopes, position)::isListed;
         int records = 0;
         int matches = 0;

@@ -55,7 +55,7 @@ final class ChangeDescriber {
 
         String text(OptionalInt focus) {
             if (nodes.size() <= 1) {
-                return (nodes.isEmpty() ? "the cluster" : "node " + nodes.get(0)) + " " + predicate;
+                return (nodes.isEmpty() ? "the cluster" : "node " + nodes.getFirst()) + " " + predicate;
             }
             // The subject is plural, so change "was" to "were". All other past-tense verbs are the same in the singular
             // and plural.
@@ -149,7 +149,7 @@ final class ChangeDescriber {
      */
     Optional<EpochMark> epoch() {
         Map<?, ?> deciding =
-                changes.stream().filter(ChangeDescriber::hasFailed).findFirst().orElse(changes.get(changes.size() - 1));
+                changes.stream().filter(ChangeDescriber::hasFailed).findFirst().orElse(changes.getLast());
         if (!(deciding.get("epoch") instanceof Number epoch)) {
             return Optional.empty();
         }
@@ -183,12 +183,12 @@ final class ChangeDescriber {
         Map<String, List<Integer>> nodesByPredicate = new LinkedHashMap<>();
         for (Clause clause : clauses) {
             nodesByPredicate
-                    .computeIfAbsent(clause.predicate(), key -> new ArrayList<>())
+                    .computeIfAbsent(clause.predicate(), _ -> new ArrayList<>())
                     .addAll(clause.nodes());
         }
         Map<List<Integer>, List<String>> predicatesByNodes = new LinkedHashMap<>();
         nodesByPredicate.forEach((predicate, nodes) -> predicatesByNodes
-                .computeIfAbsent(nodes.stream().distinct().toList(), key -> new ArrayList<>())
+                .computeIfAbsent(nodes.stream().distinct().toList(), _ -> new ArrayList<>())
                 .add(predicate));
         return predicatesByNodes.entrySet().stream()
                 .map(entry -> new Clause(entry.getKey(), enumerate(entry.getValue())).text(focus))
@@ -198,7 +198,7 @@ final class ChangeDescriber {
     /** Joins items as in "a, b and c". */
     private static String enumerate(List<String> items) {
         int last = items.size() - 1;
-        return last == 0 ? items.get(0) : String.join(", ", items.subList(0, last)) + " and " + items.get(last);
+        return last == 0 ? items.getFirst() : String.join(", ", items.subList(0, last)) + " and " + items.get(last);
     }
 
     private static Clause clause(String method, Map<?, ?> fields) {

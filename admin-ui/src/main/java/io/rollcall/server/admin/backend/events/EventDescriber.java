@@ -65,7 +65,7 @@ final class EventDescriber {
     static Map<String, Object> parse(ListedRecord record) {
         try {
             return record.isIntact() ? JSON.readValue(record.text(), FIELDS) : Map.of();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Map.of();
         }
     }

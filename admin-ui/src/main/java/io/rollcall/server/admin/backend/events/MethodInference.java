@@ -72,7 +72,7 @@ final class MethodInference {
         return Optional.ofNullable(end.expiredMember())
                 .filter(member ->
                         member.hasExited() && member.session().incarnation().equals(end.incarnation()))
-                .map(member -> end.reason() == SessionEnd.Reason.EXPIRED ? "ReportKilled" : "ReportExit");
+                .map(_ -> end.reason() == SessionEnd.Reason.EXPIRED ? "ReportKilled" : "ReportExit");
     }
 
     private static String methodOf(@Nullable Bootstrap before, Bootstrap after) {

@@ -86,7 +86,7 @@ public final class ReplicatedEvents implements RegistryListener {
             timeline.load(
                     state,
                     history,
-                    history.isEmpty() ? entry -> false : new LoggedChanges(audit, namespace, history.size())::contains,
+                    history.isEmpty() ? _ -> false : new LoggedChanges(audit, namespace, history.size())::contains,
                     clock.instant());
         } catch (IOException e) {
             log.atWarn()
@@ -142,7 +142,7 @@ public final class ReplicatedEvents implements RegistryListener {
      * user may not see are not examined, so they affect neither the result nor how long the query takes (I1).
      */
     List<GatewayEvent> find(EventQuery query, MachineNames names) {
-        return find(query, names, event -> true);
+        return find(query, names, _ -> true);
     }
 
     /** Like {@link #find(EventQuery, MachineNames)}, but describes only the events that pass a cheap test. */

@@ -40,7 +40,7 @@ final class Scopes {
         this.namespaceIds = namespaceIds;
         boolean includesDeleted = query.visible().isEmpty() && query.view() != EventView.HISTORY;
         for (String name : readable(query)) {
-            byStart.computeIfAbsent(includesDeleted ? 0 : lastNumberOfDeleted(name), first -> new ArrayList<>())
+            byStart.computeIfAbsent(includesDeleted ? 0 : lastNumberOfDeleted(name), _ -> new ArrayList<>())
                     .add(name);
         }
     }

@@ -80,7 +80,7 @@ public record JoinTokenModel(JoinTokenRecord token, BootstrapPolicy policy, List
      * step "Join token" also shows a problem if the gateway later refuses another machine that uses the same token.
      */
     public boolean isComplete() {
-        return steps.get(steps.size() - 1).isDone();
+        return steps.getLast().isDone();
     }
 
     public String sample(Language language) {

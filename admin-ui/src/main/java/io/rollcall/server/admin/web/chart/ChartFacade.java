@@ -40,7 +40,7 @@ public final class ChartFacade {
     /** Returns the name of the machine that had a node's ID at the given time, if it is known. */
     public Optional<String> machineName(String namespace, int id, Instant time) {
         return access.visible(namespace)
-                .flatMap(visible -> backend.diagnoser().names().of(namespace, id, time));
+                .flatMap(_ -> backend.diagnoser().names().of(namespace, id, time));
     }
 
     private NodeCells cells(ClusterHealth cluster, int nodesPerCell) {

@@ -20,7 +20,7 @@ public final class LeaderBands {
     public static List<Band> of(
             ChartFacade charts, String namespace, List<LeaderSpan> spans, TimeAxis axis, int maxBands) {
         List<Band> bands = new ArrayList<>();
-        Instant start = spans.get(0).since();
+        Instant start = spans.getFirst().since();
         bands.add(new Band("before", axis, axis.start(), start, "", "", "no data before " + Formats.timestamp(start)));
         int first = Math.max(0, spans.size() - maxBands + 1);
         if (first > 0) {

@@ -19,7 +19,7 @@ public record TimeAxis(Instant start, Instant end) {
         Duration length = LENGTHS.stream()
                 .filter(candidate -> earliest.isAfter(now.minus(candidate)))
                 .findFirst()
-                .orElse(LENGTHS.get(LENGTHS.size() - 1));
+                .orElse(LENGTHS.getLast());
         long step = length.toSeconds() / STEPS;
         Instant end = Instant.ofEpochSecond((now.getEpochSecond() / step + 1) * step);
         return new TimeAxis(end.minus(length), end);

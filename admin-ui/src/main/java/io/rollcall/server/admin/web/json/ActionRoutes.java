@@ -17,7 +17,7 @@ import java.util.function.Function;
 public record ActionRoutes(RoutesConfig routes, AuditedActions actions) {
     /** Registers a route whose request has only the reason. */
     public void post(String path, Function<Context, Operation<Done>> operation) {
-        post(path, Request.Reason.class, Request.Reason::reason, (ctx, request) -> operation.apply(ctx));
+        post(path, Request.Reason.class, Request.Reason::reason, (ctx, _) -> operation.apply(ctx));
     }
 
     public <R extends Request> void post(

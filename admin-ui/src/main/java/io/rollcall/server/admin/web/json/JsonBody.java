@@ -74,7 +74,7 @@ public final class JsonBody {
                 throw new BadRequestResponse("The body must be a JSON object.");
             }
             return body;
-        } catch (StreamConstraintsException e) {
+        } catch (StreamConstraintsException _) {
             throw new BadRequestResponse("The body is too complex (expected: at most " + MAX_TOKENS + " JSON tokens on "
                     + MAX_DEPTH + " levels, and no overlong name or number).");
         } catch (IOException e) {

@@ -144,7 +144,7 @@ final class EventStream implements WriteListener, AsyncListener {
     private void send() {
         try {
             drain();
-        } catch (IOException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException _) {
             // The browser disconnected between two writes.
             close();
         }

@@ -64,9 +64,9 @@ class AuditEventsTest extends AuditTrailFixture {
     private AuditEvents standalone(Audit audit) {
         return new AuditEvents(
                 audit,
-                new ReplicatedEvents(audit, Optional::empty, namespace -> {}, clock),
+                new ReplicatedEvents(audit, Optional::empty, _ -> {}, clock),
                 name -> Optional.ofNullable(namespaceIds.get(name)),
-                new MachineNames((namespace, name) -> Optional.empty()));
+                new MachineNames((_, _) -> Optional.empty()));
     }
 
     private void createAlpha(String id) {
@@ -107,7 +107,7 @@ class AuditEventsTest extends AuditTrailFixture {
                 clock,
                 System::nanoTime)) {
             Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
-            assertThat(shownAtCommit.get(0).events()).isEmpty();
+            assertThat(shownAtCommit.getFirst().events()).isEmpty();
             assertThat(find(CHANGES.aboutNode(1)).events()).singleElement().satisfies(event -> {
                 assertThat(event.descriptions())
                         .containsExactly(
@@ -126,7 +126,7 @@ class AuditEventsTest extends AuditTrailFixture {
         }
         restart();
         assertThat(find(CHANGES).events())
-                .map(event -> event.descriptions().get(0))
+                .map(event -> event.descriptions().getFirst())
                 .containsExactly("changes were written to the audit log, but were not committed", "node 1 registered");
     }
 
@@ -196,7 +196,7 @@ class AuditEventsTest extends AuditTrailFixture {
     @Test
     void anUntrustedCertificate_hasNoNamespace_andHasARemedy() throws Exception {
         refuseCertificate(HandshakeFailure.Reason.CERTIFICATE_UNTRUSTED);
-        GatewayEvent event = find(EventQuery.newest(1)).events().get(0);
+        GatewayEvent event = find(EventQuery.newest(1)).events().getFirst();
         assertThat(event.namespace()).isEmpty();
         assertThat(event.nodes()).isEmpty();
         assertThat(event.caller()).isEqualTo("spiffe://x/ns/alpha/node/7");
@@ -348,7 +348,7 @@ class AuditEventsTest extends AuditTrailFixture {
         EventPage page = find(query);
         List<GatewayEvent> seen = new ArrayList<>(page.events());
         while (page.hasOlder()) {
-            page = find(query.olderThan(seen.get(seen.size() - 1).id()));
+            page = find(query.olderThan(seen.getLast().id()));
             seen.addAll(page.events());
         }
         assertThat(seen)
@@ -359,8 +359,8 @@ class AuditEventsTest extends AuditTrailFixture {
     @Test
     void controlCharacters_reachNeitherTheAuditLogNorTheConsole() throws Exception {
         trail.record(refusal("alpha", 1).with("message", "a\u001B\u007F\u009B\u2028\u202Eé"));
-        assertThat(log.all().get(0).get("message").asText()).isEqualTo("a?????é");
-        assertThat(find(EventQuery.newest(1)).events().get(0).message()).isEqualTo("a?????é");
+        assertThat(log.all().getFirst().get("message").asText()).isEqualTo("a?????é");
+        assertThat(find(EventQuery.newest(1)).events().getFirst().message()).isEqualTo("a?????é");
     }
 
     @ParameterizedTest
@@ -368,7 +368,7 @@ class AuditEventsTest extends AuditTrailFixture {
     void aCorruptedRecord_isListedAsDamage(String corrupted) throws Exception {
         trail.record(refusal("alpha", 1));
         log.sql("UPDATE audit_record SET text = " + corrupted);
-        assertThat(find(EventQuery.newest(1)).events().get(0).summary()).contains("modified or corrupted");
+        assertThat(find(EventQuery.newest(1)).events().getFirst().summary()).contains("modified or corrupted");
     }
 
     @Test
@@ -394,7 +394,7 @@ class AuditEventsTest extends AuditTrailFixture {
                 .in(ALPHA)
                 .with("caller", "console/admin")
                 .with("from", "10.9.8.7"));
-        GatewayEvent event = find(CHANGES).events().get(0);
+        GatewayEvent event = find(CHANGES).events().getFirst();
         assertThat(event.address()).isEqualTo("10.9.8.7");
         assertThat(event.redacted().address()).isEmpty();
     }

@@ -70,7 +70,7 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
         audit.signedIn(new Sender("oidc/4711", "anna", ADDRESS));
         log.flush();
         assertThat(lines()).containsExactly("sign-in console/oidc/4711 192.0.2.7 - accepted -");
-        assertThat(log.all().get(0).path("display_name").asText()).isEqualTo("anna");
+        assertThat(log.all().getFirst().path("display_name").asText()).isEqualTo("anna");
     }
 
     @Test

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests which events concern a node, both in the owner's audit log and at a gateway that replicates the changes. */
 class NodeEventsTest extends AuditTrailFixture {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
-    private static final MachineNames NO_NAMES = new MachineNames((namespace, name) -> Optional.empty());
+    private static final MachineNames NO_NAMES = new MachineNames((_, _) -> Optional.empty());
     private static final String CHECK = "rollcall.check";
 
     private Registry registry;
@@ -48,7 +48,7 @@ class NodeEventsTest extends AuditTrailFixture {
     @BeforeEach
     void openRegistry() throws IOException {
         ClusterStatus status = new ClusterStatus("self", List.of(), List.of(), Map.of(), "");
-        replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), namespace -> {}, clock);
+        replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), _ -> {}, clock);
         replicated.begin(ALPHA, NamespaceState.empty(clock.instant()), List.of());
         RegistryListener replica = new RegistryListener() {
             @Override
@@ -93,8 +93,8 @@ class NodeEventsTest extends AuditTrailFixture {
 
     private List<String> logged(int node) throws IOException {
         log.flush();
-        ReplicatedEvents none = new ReplicatedEvents(log.audit, Optional::empty, namespace -> {}, clock);
-        return new AuditEvents(log.audit, none, name -> Optional.empty(), NO_NAMES)
+        ReplicatedEvents none = new ReplicatedEvents(log.audit, Optional::empty, _ -> {}, clock);
+        return new AuditEvents(log.audit, none, _ -> Optional.empty(), NO_NAMES)
                 .find(EventQuery.newest(9).aboutNode(node)).events().stream()
                         .map(GatewayEvent::summary)
                         .toList();

@@ -3,7 +3,6 @@ package io.rollcall.server.admin.backend.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.google.common.collect.Lists;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
@@ -52,12 +51,9 @@ class ReplicatedEventsTest extends AuditTrailFixture {
 
     @BeforeEach
     void joinCluster() {
-        replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), namespace -> {}, clock);
+        replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), _ -> {}, clock);
         events = new AuditEvents(
-                log.audit,
-                replicated,
-                name -> Optional.empty(),
-                new MachineNames((namespace, name) -> Optional.empty()));
+                log.audit, replicated, _ -> Optional.empty(), new MachineNames((_, _) -> Optional.empty()));
     }
 
     @Test
@@ -84,7 +80,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         EventPage page = events.find(query);
         List<GatewayEvent> paged = new ArrayList<>(page.events());
         while (page.hasOlder()) {
-            page = events.find(query.olderThan(paged.get(paged.size() - 1).id()));
+            page = events.find(query.olderThan(paged.getLast().id()));
             paged.addAll(page.events());
         }
         assertThat(paged).isEqualTo(all);
@@ -112,7 +108,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         replicated.committed(
                 ALPHA, owner.state(), history().subList(truncated, history().size()));
 
-        assertThat(Lists.reverse(events.find(CHANGES).events()))
+        assertThat(events.find(CHANGES).events().reversed())
                 .extracting(GatewayEvent::summary)
                 .containsExactly(
                         "Node 3 registered",
@@ -138,7 +134,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         replicated.committed(
                 ALPHA, owner.state(), history().subList(truncated, history().size()));
 
-        assertThat(Lists.reverse(events.find(CHANGES).events()))
+        assertThat(events.find(CHANGES).events().reversed())
                 .extracting(GatewayEvent::summary)
                 .startsWith("Node 1 updated its registration")
                 .containsOnlyOnce("Node 1 registered");
@@ -151,7 +147,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
 
         replicated.begin(ALPHA, owner.state(), history());
 
-        assertThat(events.find(CHANGES).events().get(0).summary()).isEqualTo("Node 1 updated its registration");
+        assertThat(events.find(CHANGES).events().getFirst().summary()).isEqualTo("Node 1 updated its registration");
     }
 
     @Test
@@ -173,7 +169,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         logChange(0);
         next.register(2, 22);
         replicated.begin(
-                ALPHA, next.state(), List.of(new LogEntry(next.history().get(0), 1)));
+                ALPHA, next.state(), List.of(new LogEntry(next.history().getFirst(), 1)));
         assertThat(events.find(CHANGES.aboutNode(2)).events()).hasSize(1);
     }
 

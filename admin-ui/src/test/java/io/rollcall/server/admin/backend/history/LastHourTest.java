@@ -136,7 +136,7 @@ class LastHourTest {
         assertThat(spans)
                 .hasSize(LeaderSpans.MAX_SPANS)
                 .isSortedAccordingTo((a, b) -> a.since().compareTo(b.since()));
-        assertThat(spans.get(spans.size() - 1).term()).isEqualTo(1_000);
+        assertThat(spans.getLast().term()).isEqualTo(1_000);
     }
 
     @Test

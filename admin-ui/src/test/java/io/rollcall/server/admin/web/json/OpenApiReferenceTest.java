@@ -96,7 +96,7 @@ class OpenApiReferenceTest {
             String text =
                     javadoc.group(1).replaceAll("\\s*(\\n\\s*\\*?)+\\s*", " ").replaceAll("\\{@code (.*?)}", "`$1`");
             List<String> parts = Splitter.on("@param ").trimResults().splitToList(text);
-            descriptions.put(javadoc.group(2), parts.get(0));
+            descriptions.put(javadoc.group(2), parts.getFirst());
             parts.stream()
                     .skip(1)
                     .map(Splitter.on(' ').limit(2)::splitToList)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class EventStreamTest {
     @Test
     void eventsOfferedBeforeTheResponseStarts_replaceEachOther_butNotTheFirstEvent() throws IOException {
-        EventStream stream = new EventStream("hello\n", () -> true, closed -> {});
+        EventStream stream = new EventStream("hello\n", () -> true, _ -> {});
         stream.offer("older\n");
         stream.offer("newer\n");
 

@@ -132,7 +132,7 @@ public final class SystemScheduler implements SessionScheduler {
                     remaining = CLOSE_TIMEOUT_NANOS - (System.nanoTime() - start)) {
                 TimeUnit.NANOSECONDS.timedWait(this, remaining);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return;
         }

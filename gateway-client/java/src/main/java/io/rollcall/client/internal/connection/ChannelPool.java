@@ -374,7 +374,7 @@ public final class ChannelPool implements AutoCloseable {
                 return;
             }
             isProbing = true;
-            primary = channelTo(targets.get(0));
+            primary = channelTo(targets.getFirst());
         }
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(HEALTH_CHECK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(

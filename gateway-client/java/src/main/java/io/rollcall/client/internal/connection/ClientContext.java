@@ -16,7 +16,7 @@ public final class ClientContext {
     private final BackgroundCalls backgroundCalls;
     private final SpiffeId identity;
     private final List<NodeSession> sessions = new CopyOnWriteArrayList<>();
-    private volatile DueCheck.Source updateChecks = time -> Optional.empty();
+    private volatile DueCheck.Source updateChecks = _ -> Optional.empty();
     private volatile String failure = "";
 
     public ClientContext(RetryingCalls calls, BackgroundCalls backgroundCalls, SpiffeId identity) {

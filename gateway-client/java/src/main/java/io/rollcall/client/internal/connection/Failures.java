@@ -173,8 +173,7 @@ public final class Failures {
     private static String formatDescription(Status status) {
         String description = Optional.ofNullable(status.getDescription()).orElse("");
         List<Throwable> causes = ConnectionFault.causes(status.getCause());
-        String rootMessage =
-                causes.isEmpty() ? null : causes.get(causes.size() - 1).getMessage();
+        String rootMessage = causes.isEmpty() ? null : causes.getLast().getMessage();
         String first = description.lines().findFirst().orElse("");
         if (rootMessage == null || description.contains(rootMessage)) {
             return first.isEmpty() ? "" : ": " + first;

@@ -59,7 +59,7 @@ final class HostAddresses {
             if (firstLookup.getCount() > 0 && !firstLookup.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 firstLookup.countDown();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -162,7 +162,7 @@ public final class NettyChannels {
             if (thread != null) {
                 thread.get(GLOBAL_THREAD_MILLIS, TimeUnit.MILLISECONDS).join(GLOBAL_THREAD_MILLIS);
             }
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             // The event loops are still running, which the caller reports.
         }
     }
@@ -182,7 +182,7 @@ public final class NettyChannels {
             // alive for another second. An interrupt makes that thread terminate unless it has other work.
             CompletableFuture<Thread> thread = new CompletableFuture<>();
             reporter = thread;
-            eventLoops.terminationFuture().addListener(done -> {
+            eventLoops.terminationFuture().addListener(_ -> {
                 Thread.currentThread().interrupt();
                 thread.complete(Thread.currentThread());
             });

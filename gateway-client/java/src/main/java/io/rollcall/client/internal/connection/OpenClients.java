@@ -39,7 +39,7 @@ final class OpenClients {
         }
         try {
             stopThreads(Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -66,7 +66,7 @@ public record Target(HostPort address, HostPort endpoint) {
                             .map(ip -> new Target(address, new HostPort(ip.getHostAddress(), port())))
                             .distinct()
                             .toList();
-        } catch (BadAddressException e) {
+        } catch (BadAddressException _) {
             return List.of(); // gRPC resolves the name too, and the call reports any failure.
         }
     }
@@ -75,7 +75,7 @@ public record Target(HostPort address, HostPort endpoint) {
     public static List<InetAddress> lookUp(HostPort address) {
         try {
             return List.of(InetAddress.getAllByName(address.host()));
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return List.of();
         }
     }
@@ -105,7 +105,7 @@ public record Target(HostPort address, HostPort endpoint) {
         try {
             route.connect(Duration.ofMillis(timeoutMillis)).close();
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

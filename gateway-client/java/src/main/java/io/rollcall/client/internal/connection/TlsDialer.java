@@ -144,7 +144,7 @@ public final class TlsDialer implements Dialer {
         // so report this as the cause of the failure only if the gateway has actually refused the credentials.
         return invalidity()
                 .or(() -> token.validity().flatMap(TlsDialer::expiry))
-                .filter(fault -> ConnectionFault.refusesCredentials(failure))
+                .filter(_ -> ConnectionFault.refusesCredentials(failure))
                 .map(fault -> new ConnectionFault("gateway " + target + ": " + fault.message(), fault.isTransient()))
                 .or(() -> ConnectionFault.of(failure, target, material, token.source()));
     }

@@ -133,7 +133,7 @@ public final class GatewayTrustManager extends X509ExtendedTrustManager {
                     return part.getValue().toString();
                 }
             }
-        } catch (InvalidNameException e) {
+        } catch (InvalidNameException _) {
             return distinguishedName;
         }
         return distinguishedName;

@@ -16,7 +16,7 @@ record JwtClaims(JsonFields claims) {
         try {
             return new JwtClaims(
                     parts.length == 3 ? JsonFields.parse(Base64.getUrlDecoder().decode(parts[1])) : JsonFields.EMPTY);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return new JwtClaims(JsonFields.EMPTY);
         }
     }

@@ -36,9 +36,10 @@ public final class KeyStores {
                         "the key store has " + aliases.size() + " keys with a Rollcall identity (expected: 1)"
                                 + (aliases.isEmpty() ? unusable : ": " + String.join(", ", aliases)));
             }
-            PrivateKey key = (PrivateKey) store.getKey(aliases.get(0), password);
+            PrivateKey key = (PrivateKey) store.getKey(aliases.getFirst(), password);
             return new PrivateKeyEntry(
-                    CredentialFile.requireSupported(key, "the key store"), store.getCertificateChain(aliases.get(0)));
+                    CredentialFile.requireSupported(key, "the key store"),
+                    store.getCertificateChain(aliases.getFirst()));
         } catch (UnrecoverableKeyException e) {
             throw new CredentialsException("the password does not decrypt the key store's key", e);
         } catch (GeneralSecurityException e) {

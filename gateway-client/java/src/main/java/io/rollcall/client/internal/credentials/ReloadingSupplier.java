@@ -82,7 +82,7 @@ public final class ReloadingSupplier<T> implements Supplier<T> {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
             return attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS) + "/" + attributes.size() + "/"
                     + attributes.fileKey();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "unreadable"; // The error is reported later, when the file's content is read.
         }
     }

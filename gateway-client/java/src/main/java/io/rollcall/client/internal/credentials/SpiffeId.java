@@ -75,6 +75,6 @@ public record SpiffeId(String uri, String namespace, OptionalInt nodeId, boolean
                     file + " has " + uris.size() + " URI SANs (expected: exactly one, a SPIFFE ID)");
         }
         boolean isEphemeral = certificate.getSubjectX500Principal().getName().contains(",OU=ephemeral-node,");
-        return parse(uris.get(0), isEphemeral, file);
+        return parse(uris.getFirst(), isEphemeral, file);
     }
 }

@@ -83,10 +83,10 @@ public record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> 
         try {
             renewer.requestedRenewal().get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
             return !deadline.isExpired();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             return false; // The caller reports the gateway's refusal.
         }
     }

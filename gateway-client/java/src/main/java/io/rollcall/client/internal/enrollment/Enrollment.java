@@ -350,7 +350,7 @@ public final class Enrollment {
                     throw e;
                 }
                 try {
-                    Thread.sleep(pause.toMillis());
+                    Thread.sleep(pause);
                 } catch (InterruptedException interrupted) {
                     Thread.currentThread().interrupt();
                     throw e;
@@ -437,7 +437,7 @@ public final class Enrollment {
      * stored addresses no longer exist.
      */
     private static List<HostPort> addresses(EnrollmentState state, List<String> given, List<Target> targets) {
-        int port = HostPort.parse(state.enrollAddresses().get(0), JoinToken.DEFAULT_PORT)
+        int port = HostPort.parse(state.enrollAddresses().getFirst(), JoinToken.DEFAULT_PORT)
                 .port();
         return Stream.concat(
                         (given.isEmpty() ? state.enrollAddresses() : given)

@@ -298,7 +298,7 @@ public record EnrollmentDirectory(Path path) {
     /** Returns the certificate, or throws unless a client can connect with these files. */
     private X509Certificate validate(NodeCredentials files) {
         X509Certificate certificate =
-                CredentialFile.certificates(files.certificate()).get(0);
+                CredentialFile.certificates(files.certificate()).getFirst();
         String token = CredentialFile.text(files.token());
         BearerToken.validate(InputText.unquote(token), certificate, files.token());
         if (!token.endsWith("\n") || !certificate.getPublicKey().equals(key().getPublic())) {

@@ -67,7 +67,7 @@ record EnrollmentPort(HostPort address, Clock clock) {
                             EnrollmentFailures.UNTRUSTED_SERVER,
                             "the CA of " + address + " does not match the pin in the join token, so the token was not"
                                     + " sent; the token is for another gateway, or a proxy intercepts the connection"));
-        } catch (PemException e) {
+        } catch (PemException _) {
             throw wrongPort("it sent no CA certificate");
         } catch (IOException e) {
             throw describe(e, "the join token");
@@ -128,7 +128,7 @@ record EnrollmentPort(HostPort address, Clock clock) {
         JsonFields error;
         try {
             error = JsonFields.parse(body);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty(); // The limits of the HTTP server produce errors in plain text.
         }
         String text = Printable.line(error.optionalText("message").orElse("no details"), MAX_QUOTED_LENGTH);

@@ -70,7 +70,7 @@ final class EnrollmentReply {
                             certificates(reply, "certificate"), request.key().getPrivate())
                     .orElseThrow(() -> new IllegalArgumentException("the certificate is for another key"))
                     .path()
-                    .get(0);
+                    .getFirst();
             certificates(reply, "gateway_ca");
             certificates(reply, "bundle");
             parsed = new EnrollmentReply(reply, gateway, request.namespace(), certificate, now);
@@ -140,7 +140,7 @@ final class EnrollmentReply {
         }
         byte[] bundle = CredentialFile.read(installed.files().certificate().resolveSibling(EnrollmentDirectory.BUNDLE));
         X509Certificate old =
-                CredentialFile.certificates(installed.files().certificate()).get(0);
+                CredentialFile.certificates(installed.files().certificate()).getFirst();
         return !installed.isValidAt(now)
                 || !old.getSubjectX500Principal().equals(certificate.getSubjectX500Principal())
                 || !now.isBefore(installed.renewAt())

@@ -57,6 +57,7 @@ public record EnrollmentState(
     boolean isEphemeral() {
         Path file = files.certificate();
         return isUsable()
-                && SpiffeId.of(CredentialFile.certificates(file).get(0), file).isEphemeral();
+                && SpiffeId.of(CredentialFile.certificates(file).getFirst(), file)
+                        .isEphemeral();
     }
 }

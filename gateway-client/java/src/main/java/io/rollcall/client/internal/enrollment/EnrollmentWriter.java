@@ -102,7 +102,7 @@ record EnrollmentWriter(Path path) {
         try {
             write(temporary, generateKey(), isSharedWithGroup() ? "rw-r-----" : "rw-------");
             Files.createLink(path.resolve(KEY), temporary); // Unlike a rename, a link never replaces a file.
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             log.debug("Another process has created the key in {}", path);
         } finally {
             Files.delete(temporary);

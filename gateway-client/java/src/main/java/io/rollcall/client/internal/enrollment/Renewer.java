@@ -65,7 +65,7 @@ public final class Renewer implements Renewal {
      */
     private final SessionScheduler checks = new SystemScheduler();
 
-    private volatile RenewalListener listener = renewed -> {};
+    private volatile RenewalListener listener = _ -> {};
     private EnrollmentState state;
     /** The time of the next renewal or retry, as a {@link SessionScheduler#nanoTime} value. */
     private long dueAt;

@@ -270,9 +270,9 @@ public final class HttpsConnection implements Closeable {
             return task.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw new SocketTimeoutException("no response in time");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the request was interrupted");
         } finally {

@@ -66,7 +66,7 @@ public final class AdvertisedAddress {
                 localHost = host;
                 isLost = false;
             }
-        } catch (BindException e) {
+        } catch (BindException _) {
             isLost = host.equals(localHost);
         } catch (IOException e) {
             log.debug("Cannot check whether this machine has the address {}: {}", host, e.getMessage());

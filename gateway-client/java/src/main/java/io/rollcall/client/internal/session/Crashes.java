@@ -65,7 +65,7 @@ public final class Crashes {
             exit.setDaemon(false);
             try {
                 exit.start();
-            } catch (OutOfMemoryError e) {
+            } catch (OutOfMemoryError _) {
                 System.exit(1);
             }
         }
@@ -76,7 +76,7 @@ public final class Crashes {
         try {
             Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
             return false;
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             return true;
         }
     }

@@ -159,7 +159,7 @@ public final class EpochRequester {
             reply = send(current, RequestEpochRequest.newBuilder().addAllKilled(killed));
         }
         if (!alive.isEmpty() && !reply.getWaitingFor().isEmpty()) {
-            return waitingFor(reply, alive.get(0));
+            return waitingFor(reply, alive.getFirst());
         }
         return probe(current, reply);
     }
@@ -188,7 +188,7 @@ public final class EpochRequester {
             }
         }
         if (!running.isEmpty()) {
-            return waitingFor(reply, running.get(0), ", for as long as %s accepts connections on port %d");
+            return waitingFor(reply, running.getFirst(), ", for as long as %s accepts connections on port %d");
         }
         return proveEnd(current, reply, results);
     }

@@ -33,7 +33,7 @@ public final class InterruptOnShutdown implements AutoCloseable {
                 System.err.println("The Rollcall node is exiting without deregistering, because the thread "
                         + joining.getName() + " has not stopped joining.");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -44,7 +44,7 @@ public final class InterruptOnShutdown implements AutoCloseable {
         closed.countDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The JVM is shutting down, so the hook is already running. It ends now.
         }
     }

@@ -93,7 +93,7 @@ public final class LegacyJoin {
             throw loop.outage()
                     .orElseGet(() -> Failures.from(Status.DEADLINE_EXCEEDED.withDescription(
                             e.getMessage() + "; call joinCluster again to keep waiting, or else leaveCluster")));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             close();
             Thread.currentThread().interrupt();
             throw Failures.from(Status.CANCELLED.withDescription("the join was interrupted"));
@@ -110,7 +110,7 @@ public final class LegacyJoin {
             try {
                 member.reportReady(start, until(deadline));
                 return start;
-            } catch (EpochEndedException e) {
+            } catch (EpochEndedException _) {
                 // The application has not been told to create or join the ended cluster, so it has nothing to discard,
                 // and the node can wait for the next cluster.
                 reported = null;
@@ -127,7 +127,7 @@ public final class LegacyJoin {
         try {
             Duration limit = Collections.min(List.of(MAX_LEADER_WAIT, until(deadline)));
             return leaderIn(member.awaitView(view -> leaderIn(view).isPresent(), limit));
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return Optional.empty();
         }
     }

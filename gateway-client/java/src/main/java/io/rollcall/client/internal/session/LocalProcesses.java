@@ -109,7 +109,7 @@ final class LocalProcesses {
         try {
             Stat stat = Stat.of(Integer.toString(process.getPid()));
             return stat.startTime() != process.getStartTime() || stat.isDead();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return !mayHideProcesses() || NullSignal.findsNoProcess(process.getPid());
         } catch (IOException e) {
             log.debug("Cannot look up process {}: {}", process.getPid(), e.toString());

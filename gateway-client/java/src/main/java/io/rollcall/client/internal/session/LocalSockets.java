@@ -124,7 +124,7 @@ final class LocalSockets {
             for (Path descriptor : descriptors) {
                 try {
                     links.add(Files.readSymbolicLink(descriptor).toString());
-                } catch (NoSuchFileException e) {
+                } catch (NoSuchFileException _) {
                     log.trace("Another thread has just closed {}", descriptor);
                 }
             }

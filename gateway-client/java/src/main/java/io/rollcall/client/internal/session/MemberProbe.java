@@ -81,7 +81,7 @@ final class MemberProbe {
                     results.add(connect(new InetSocketAddress(address, member.getPort()), self));
                 }
             }
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Result.UNREACHABLE;
         }
         return Collections.min(results);
@@ -92,11 +92,11 @@ final class MemberProbe {
         try (channel) {
             channel.socket().connect(address, TIMEOUT_MILLIS);
             return leadsTo(self, channel.socket()) ? Result.OWN : Result.ACCEPTED;
-        } catch (ConnectException e) { // The kernel's own timeout would have this type too, but takes minutes.
+        } catch (ConnectException _) { // The kernel's own timeout would have this type too, but takes minutes.
             return Result.REFUSED;
-        } catch (SocketTimeoutException | NoRouteToHostException e) {
+        } catch (SocketTimeoutException | NoRouteToHostException _) {
             return Result.SILENT;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Result.UNREACHABLE;
         }
     }
@@ -114,7 +114,7 @@ final class MemberProbe {
     private static boolean resolvesTo(String host, InetAddress address) {
         try {
             return List.of(InetAddress.getAllByName(host)).contains(address);
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return false;
         }
     }

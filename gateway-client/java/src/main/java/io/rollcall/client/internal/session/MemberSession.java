@@ -46,7 +46,7 @@ public final class MemberSession {
         loop = new SessionLoop(client, description, declared, listener, new SystemScheduler(), new SecureRandom());
         reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
         watch = new WatchLoop(calls, new RunFilter(description.run()), new SystemScheduler(), new SecureRandom());
-        observer = (revision, reply) -> loop.onRevision(revision);
+        observer = (revision, _) -> loop.onRevision(revision);
         watch.subscribe(this::onView, () -> {});
         if (listener instanceof LegacyListener legacy) {
             legacy.attach(loop);

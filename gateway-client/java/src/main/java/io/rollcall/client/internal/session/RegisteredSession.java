@@ -30,7 +30,7 @@ public sealed class RegisteredSession implements NodeSession permits LegacySessi
     public RegisteredSession(RetryingCalls calls, SessionLoop loop) {
         this.calls = calls;
         this.loop = loop;
-        this.observer = (revision, reply) -> loop.onRevision(revision);
+        this.observer = (revision, _) -> loop.onRevision(revision);
         calls.addObserver(observer);
     }
 

@@ -771,7 +771,7 @@ public final class SessionLoop {
 
     /** Returns the cause of the current outage, unless a gateway has refused credentials that may be renewed. */
     public Optional<GatewayException> outageUnlessRenewing() {
-        return outage().filter(cause -> !calls.isRefusalUndecided());
+        return outage().filter(_ -> !calls.isRefusalUndecided());
     }
 
     public long incarnation() {

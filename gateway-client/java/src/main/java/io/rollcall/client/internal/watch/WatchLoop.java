@@ -65,7 +65,7 @@ public final class WatchLoop {
     private boolean isStale;
 
     public WatchLoop(RetryingCalls calls, SessionScheduler scheduler, RandomGenerator random) {
-        this(calls, node -> true, scheduler, random);
+        this(calls, _ -> true, scheduler, random);
     }
 
     /** @param isVisible decides which nodes appear in the views that callers and listeners receive */
@@ -99,7 +99,7 @@ public final class WatchLoop {
 
     /** Returns the time since the view was last known to be current. */
     public Optional<Duration> age() {
-        return view().map(view -> Duration.ofNanos(Math.max(0, scheduler.nanoTime() - confirmedAt)));
+        return view().map(_ -> Duration.ofNanos(Math.max(0, scheduler.nanoTime() - confirmedAt)));
     }
 
     /** Opens a watch stream and processes its messages. When the stream closes, schedules a reconnect. Never throws. */

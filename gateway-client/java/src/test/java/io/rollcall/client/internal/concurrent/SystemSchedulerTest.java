@@ -25,7 +25,7 @@ class SystemSchedulerTest {
             started.countDown();
             try {
                 release.await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
             finished.set(true);
@@ -54,7 +54,7 @@ class SystemSchedulerTest {
             started.countDown();
             try {
                 new CountDownLatch(1).await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 interrupted.set(true);
                 scheduler.schedule(Duration.ZERO, later::incrementAndGet);
             }
@@ -75,7 +75,7 @@ class SystemSchedulerTest {
     void aTaskThatThrows_doesNotBlockTheNextTask() {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         AtomicInteger thrown = new AtomicInteger();
-        Thread.setDefaultUncaughtExceptionHandler((thread, problem) -> thrown.incrementAndGet());
+        Thread.setDefaultUncaughtExceptionHandler((_, _) -> thrown.incrementAndGet());
         try {
             scheduler.schedule(Duration.ZERO, () -> {
                 throw new IllegalStateException("a simulated bug");

@@ -45,7 +45,7 @@ class ChannelPoolTest {
             List::of,
             new Random(1),
             nanos::get,
-            target -> List.of(),
+            _ -> List.of(),
             Runnable::run);
     private final RetryingCalls calls = new RetryingCalls(pool, CallLimits.DEFAULT);
 
@@ -116,7 +116,7 @@ class ChannelPoolTest {
             ServerChannel slow = two.preferred();
             recorded.recordFailure(slow, Status.Code.DEADLINE_EXCEEDED, false);
             CompletableFuture<Boolean> closed = connect(two.preferred());
-            try (Socket unused = silent.accept()) {
+            try (Socket _ = silent.accept()) {
                 recorded.recordSuccess(slow); // This late response must not close the preferred connection.
                 recorded.recordFailure(two.preferred(), Status.Code.DEADLINE_EXCEEDED, false);
                 assertThat(closed).isNotDone();

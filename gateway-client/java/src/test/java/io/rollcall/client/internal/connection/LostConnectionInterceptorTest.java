@@ -22,7 +22,7 @@ class LostConnectionInterceptorTest {
         ManagedChannel channel = new PlaintextDialer(CallLimits.DEFAULT, List.of())
                 .dial(Target.parse("127.0.0.1:" + gateway.port()), () -> HandshakeTimeout.MIN);
         Runnable call = () -> GatewayServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(new LostConnectionInterceptor(() -> false, status -> lost.incrementAndGet()))
+                .withInterceptors(new LostConnectionInterceptor(() -> false, _ -> lost.incrementAndGet()))
                 .healthCheck(HealthCheckRequest.getDefaultInstance());
         try (gateway) {
             gateway.fail();

@@ -64,7 +64,7 @@ class ReplyStreamTest {
                 })
                 .build()
                 .start();
-        channel = NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
+        channel = NettyChannelBuilder.forAddress(server.getListenSockets().getFirst())
                 .usePlaintext()
                 .build();
     }

@@ -119,7 +119,7 @@ class ServerChannelTest {
     @Test
     void stream_onAReplacedConnection_staysOpenUntilTheClientCloses() {
         CompletableFuture<GatewayException> broken = new CompletableFuture<>();
-        new HeartbeatStream(server, (stream, cause) -> broken.complete(cause));
+        new HeartbeatStream(server, (_, cause) -> broken.complete(cause));
         await().until(() -> gateway.openStreamCount() == 1);
 
         server.recordResponse();
@@ -171,8 +171,8 @@ class ServerChannelTest {
         closePort();
         assertThatThrownBy(this::call).hasMessageStartingWith("UNAVAILABLE");
         try (ServerSocket listener = listenSilently()) {
-            new HeartbeatStream(server, (stream, cause) -> {});
-            try (Socket unused = listener.accept()) {
+            new HeartbeatStream(server, (_, _) -> {});
+            try (Socket _ = listener.accept()) {
                 now.set(HandshakeTimeout.LOWEST_MAX.toNanos() - 1);
                 missTwoDeadlines();
                 assertThat(dialed).hasSize(2);
@@ -189,7 +189,7 @@ class ServerChannelTest {
     @Tag("e2e")
     void silentGateway_isLeftAfterTwoMissedDeadlines_untilTheOutageGrowsLong() throws IOException {
         List<Integer> reconnects = new ArrayList<>();
-        try (ServerSocket unused = listenSilently()) {
+        try (ServerSocket _ = listenSilently()) {
             for (int seconds = 5; seconds <= 110; seconds += 5) {
                 server.afterConnecting(() -> {});
                 await().until(() -> dialed.get(reconnects.size()).getState(false) == ConnectivityState.CONNECTING);
@@ -221,8 +221,8 @@ class ServerChannelTest {
     void newConnection_thatIsClosedAfterAWait_isATimeout(int seconds, String code) throws IOException {
         CompletableFuture<GatewayException> broken = new CompletableFuture<>();
         try (ServerSocket listener = listenSilently()) {
-            new HeartbeatStream(server, (stream, cause) -> broken.complete(cause));
-            try (Socket unused = listener.accept()) {
+            new HeartbeatStream(server, (_, cause) -> broken.complete(cause));
+            try (Socket _ = listener.accept()) {
                 now.set(Duration.ofSeconds(seconds).toNanos());
             }
             assertThat(broken.join().code()).isEqualTo(code);
@@ -243,10 +243,10 @@ class ServerChannelTest {
     void newConnection_thatFailsAfterItsCallsHaveLeft_isNotOpenedAgain() throws IOException {
         try (ServerSocket listener = listenSilently()) {
             server.afterConnecting(() -> {});
-            try (Socket unused = listener.accept()) {
+            try (Socket _ = listener.accept()) {
                 server.recordFailure(Status.Code.DEADLINE_EXCEEDED);
             }
-            await().until(() -> dialed.get(0).isShutdown());
+            await().until(() -> dialed.getFirst().isShutdown());
         }
     }
 

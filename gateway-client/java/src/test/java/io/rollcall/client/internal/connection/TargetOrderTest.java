@@ -48,7 +48,7 @@ class TargetOrderTest {
         Map<String, Long> first = orders.stream().collect(Collectors.groupingBy(o -> o.get(0), Collectors.counting()));
         assertThat(first.values()).hasSize(3).allMatch(count -> count > 850);
         Map<String, Long> second = orders.stream()
-                .filter(order -> order.get(0).equals("a.example:8090"))
+                .filter(order -> order.getFirst().equals("a.example:8090"))
                 .collect(Collectors.groupingBy(o -> o.get(1), Collectors.counting()));
         assertThat(second.values()).hasSize(2).allMatch(count -> count > 400);
     }

@@ -65,7 +65,7 @@ class SuppliedTokenTest {
         SuppliedToken supplied = new SuppliedToken(() -> {
             try {
                 new CountDownLatch(calls.getAndIncrement()).await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 isInterrupted.set(true);
             }
             return token(3600);

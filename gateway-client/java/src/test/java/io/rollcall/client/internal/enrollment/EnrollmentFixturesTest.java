@@ -80,7 +80,7 @@ class EnrollmentFixturesTest {
 
     @Test
     void anUnknownField_isRefused_evenIfAnOlderStateIsReadable() throws IOException {
-        String json = Files.readAllLines(FIXTURES).get(0);
+        String json = Files.readAllLines(FIXTURES).getFirst();
         read(json);
 
         for (String name : JsonFields.parse(json.getBytes(UTF_8)).names()) {
@@ -93,7 +93,7 @@ class EnrollmentFixturesTest {
     @Test
     void aMissingField_isRefused() throws IOException {
         for (String name : List.of("namespace", "identity", "targets", "enroll_addresses", "version", "renew_at")) {
-            String json = Files.readAllLines(FIXTURES).get(0).replaceFirst('"' + name + "\":[^,]*,", "");
+            String json = Files.readAllLines(FIXTURES).getFirst().replaceFirst('"' + name + "\":[^,]*,", "");
 
             assertThatThrownBy(() -> read(json), "%s", name).hasMessageContaining("damaged");
         }

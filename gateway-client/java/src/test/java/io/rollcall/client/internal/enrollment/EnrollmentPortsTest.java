@@ -26,7 +26,7 @@ class EnrollmentPortsTest {
         EnrollmentPorts ports = new EnrollmentPorts(Clock.systemUTC(), nanos::get, new Random(1));
 
         assertThatThrownBy(() ->
-                        ports.send(addresses("old", stored), addresses("new", fallbacks), TIMEOUT, (port, share) -> {
+                        ports.send(addresses("old", stored), addresses("new", fallbacks), TIMEOUT, (_, share) -> {
                             shares.add(share);
                             nanos.addAndGet(share.toNanos());
                             throw new EnrollmentException(EnrollmentFailures.UNREACHABLE, true, "no response", null);

@@ -57,7 +57,7 @@ class RenewerTest {
     }
 
     private Renewer create() {
-        Consumer<List<String>> renewal = addresses -> {
+        Consumer<List<String>> renewal = _ -> {
             attempts.add(elapsed());
             if (failure != null) {
                 throw failure;

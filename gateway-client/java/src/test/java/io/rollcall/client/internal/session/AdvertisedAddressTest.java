@@ -14,7 +14,7 @@ class AdvertisedAddressTest {
     @ParameterizedTest
     @SharedCases("advertised-addresses")
     void anAddress_isLost_onlyWhileTheMachineLacksOneThatItHad(String host, String checks, String expected) {
-        AdvertisedAddress address = new AdvertisedAddress(ip -> {
+        AdvertisedAddress address = new AdvertisedAddress(_ -> {
             if (!check.equals("has")) {
                 throw check.equals("error") ? new SocketException("Too many open files") : new BindException();
             }

@@ -26,8 +26,7 @@ class HeartbeatStreamTest {
             new PlaintextDialer(CallLimits.DEFAULT, List.of()),
             new HandshakeTimeout(System::nanoTime));
     private final List<String> reportedCodes = new CopyOnWriteArrayList<>();
-    private final HeartbeatStream stream =
-            new HeartbeatStream(server, (broken, cause) -> reportedCodes.add(cause.code()));
+    private final HeartbeatStream stream = new HeartbeatStream(server, (_, cause) -> reportedCodes.add(cause.code()));
 
     @AfterEach
     void close() {

@@ -81,7 +81,7 @@ public final class ConfigCheck {
     private ConfigCheck(GatewayConfig config, Clock clock) {
         this.config = config;
         this.clock = clock;
-        this.alarms = new Alarms(clock, namespace -> {});
+        this.alarms = new Alarms(clock, _ -> {});
         idle.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         idle.shutdown();
     }
@@ -94,7 +94,7 @@ public final class ConfigCheck {
     private CheckReport run() throws IOException {
         try (WarningCapture capture = WarningCapture.begin()) {
             checkProcess();
-            TrustPolicies policies = new TrustPolicies((namespace, certificate) -> false);
+            TrustPolicies policies = new TrustPolicies((_, _) -> false);
             checkServerCertificate(policies);
             problems.check(() -> ConsoleTls.load(config, clock.instant()));
             Enrollment.checkCredentials(config, problems);
@@ -191,17 +191,10 @@ public final class ConfigCheck {
     /** Returns whether the xDS server is installed and can be loaded. */
     private boolean checkXds() {
         Ticker ticker = Ticker.disabledTicker();
-        Feed feed = new Feed(namespace -> 0, new Tenants(), new WatchThreads(idle, idle, ticker));
+        Feed feed = new Feed(_ -> 0, new Tenants(), new WatchThreads(idle, idle, ticker));
         try {
             return !XdsApi.find(new XdsContext(
-                            feed,
-                            namespace -> new NamespaceRuntime(),
-                            namespace -> {},
-                            nack -> {},
-                            namespace -> 0,
-                            idle,
-                            clock,
-                            ticker))
+                            feed, _ -> new NamespaceRuntime(), _ -> {}, _ -> {}, _ -> 0, idle, clock, ticker))
                     .services()
                     .isEmpty();
         } catch (ServiceConfigurationError | LinkageError e) {
@@ -215,7 +208,7 @@ public final class ConfigCheck {
                 "whether the gateway can listen on its host and ports",
                 "the stored data, and whether another gateway is using data-dir"));
         config.get(Setting.MASTER_KEY_FILE)
-                .ifPresent(key -> subjects.add(
+                .ifPresent(_ -> subjects.add(
                         "the managed namespaces, their memory needs, and whether master-key-file decrypts their CAs"));
         subjects.addAll(Cluster.describeOnlineChecks(config));
         config.get(Setting.OIDC_ISSUER).ifPresent(issuer -> subjects.add("the OIDC provider at " + issuer));

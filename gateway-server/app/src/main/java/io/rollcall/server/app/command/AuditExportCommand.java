@@ -55,7 +55,7 @@ final class AuditExportCommand extends Subcommand {
     private Instant start() {
         try {
             return since.isEmpty() ? Instant.EPOCH : OffsetDateTime.parse(since).toInstant();
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw usageError("--since: " + since + " (expected: a time like 2026-01-31T12:00:00Z)");
         }
     }

@@ -117,7 +117,7 @@ final class ServeCommand extends Subcommand {
     @Override
     void run() throws IOException, InterruptedException {
         if (devDirectory == null) {
-            start(options.source(), (gateway, config) -> announce(gateway));
+            start(options.source(), (gateway, _) -> announce(gateway));
         } else if (options.hasFile()) {
             throw usageError("--dev generates its own configuration; omit either --dev or --config");
         } else if (devDirectory.toString().isEmpty()) {

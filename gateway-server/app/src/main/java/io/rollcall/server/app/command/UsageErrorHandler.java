@@ -64,11 +64,11 @@ final class UsageErrorHandler implements IParameterExceptionHandler {
     }
 
     private static String describeMissingCommand(List<String> unmatched, CommandSpec group) {
-        if (unmatched.isEmpty() || unmatched.get(0).startsWith("-")) {
+        if (unmatched.isEmpty() || unmatched.getFirst().startsWith("-")) {
             return "the first argument must be a command"
                     + (group.parent() == null ? "; to start a gateway, run '" + Main.NAME + " serve [OPTIONS]'" : "");
         }
-        String name = unmatched.get(0);
+        String name = unmatched.getFirst();
         if (group.parent() == null && REPLACEMENTS.containsKey(name)) {
             return name + ": unknown command; use '" + REPLACEMENTS.get(name) + "' instead";
         }

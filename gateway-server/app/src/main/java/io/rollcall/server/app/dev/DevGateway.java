@@ -115,7 +115,7 @@ public final class DevGateway {
         try {
             String reachable = Host.connectable(host);
             return reachable.contains(":") ? "[" + reachable + "]" : reachable;
-        } catch (BadAddressException e) {
+        } catch (BadAddressException _) {
             // The host is a wildcard address, or it is invalid, which is reported when the configuration is read.
             return "localhost";
         }
@@ -124,7 +124,7 @@ public final class DevGateway {
     /** Returns the ID under which a store records the CA of this directory's gateway. Call {@link #prepare} first. */
     public String gatewayCaId() {
         return PublicEndpoint.idOf(
-                PemFile.certificates("tls-ca", directory.gatewayCa()).get(0));
+                PemFile.certificates("tls-ca", directory.gatewayCa()).getFirst());
     }
 
     /** Writes {@code admin.json}. Call this only after the start, when the token works and the ports are known. */

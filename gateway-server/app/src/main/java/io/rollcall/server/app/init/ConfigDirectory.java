@@ -110,7 +110,7 @@ record ConfigDirectory(Path path) {
         for (Path path : created) {
             try {
                 Files.delete(path);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 remaining.add(path.toString());
             }
         }

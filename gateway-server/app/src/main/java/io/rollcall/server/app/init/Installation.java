@@ -157,7 +157,7 @@ public record Installation(Path directory, List<String> hosts, Ports ports, Stri
     }
 
     public String consoleUrl() {
-        return "https://" + HostPort.text(hosts.get(0), ports.console());
+        return "https://" + HostPort.text(hosts.getFirst(), ports.console());
     }
 
     private String gatewayYaml(AdminToken token) {

@@ -73,7 +73,7 @@ class InitCommandTest {
                 .hasValue(Hashing.sha256()
                         .hashString(token, StandardCharsets.UTF_8)
                         .toString());
-        assertThat(PemFile.certificates("CA", dir.resolve("ca.pem")).get(0).getNotAfter())
+        assertThat(PemFile.certificates("CA", dir.resolve("ca.pem")).getFirst().getNotAfter())
                 .isAfter(Instant.now().plus(Duration.ofDays(3650)));
         assertThat(result.out())
                 .contains(dir.toString(), "  rollcall-gateway serve\n")

@@ -53,7 +53,7 @@ class ResetAdminPasswordCommandTest {
 
     @Test
     void aGatewayThatDoesNotRespond_leavesNoRequestBehind() throws IOException {
-        try (DataDirectory running = DataDirectory.lock(data)) {
+        try (DataDirectory _ = DataDirectory.lock(data)) {
             assertThatThrownBy(new PasswordReset(data, Duration.ZERO, new SecureRandom())::run)
                     .hasMessageContainingAll("did not respond", "run this command again");
         }
@@ -62,7 +62,7 @@ class ResetAdminPasswordCommandTest {
 
     @Test
     void theGatewaysRefusal_isReported_withoutAPassword() throws Exception {
-        try (DataDirectory running = DataDirectory.lock(data)) {
+        try (DataDirectory _ = DataDirectory.lock(data)) {
             CompletableFuture<CommandResult> command = CompletableFuture.supplyAsync(this::reset);
             await().until(() -> Files.exists(request()));
             Files.writeString(data.resolve(".console-admin-reset.failed"), "the disk is full");

@@ -9,7 +9,7 @@ import io.grpc.Context;
  */
 @FunctionalInterface
 public interface CallMemory {
-    Context.Key<CallMemory> KEY = Context.keyWithDefault("rollcall-call-memory", bytes -> {});
+    Context.Key<CallMemory> KEY = Context.keyWithDefault("rollcall-call-memory", _ -> {});
 
     /**
      * Returns the {@code CallMemory} of the current gRPC stream. If there is no current stream, or the stream is not

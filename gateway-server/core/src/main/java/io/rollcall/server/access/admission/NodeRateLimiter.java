@@ -44,7 +44,7 @@ final class NodeRateLimiter {
         }
         evictIdle();
         ConsumptionProbe probe = buckets.computeIfAbsent(
-                        caller, node -> TokenBuckets.of(capacity(), perSecond, SECOND, ticker))
+                        caller, _ -> TokenBuckets.of(capacity(), perSecond, SECOND, ticker))
                 .tryConsumeAndReturnRemaining(1);
         if (probe.isConsumed()) {
             return Optional.empty();

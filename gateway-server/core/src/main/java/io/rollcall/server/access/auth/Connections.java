@@ -86,7 +86,7 @@ public final class Connections {
     /** The namespaces with a connection or stream that has opened or been refused since {@link #drainSweepRequests}. */
     private final Set<NamespaceName> sweepRequests = ConcurrentHashMap.newKeySet();
 
-    private volatile BiConsumer<Caller, CredentialUse> onClosed = (caller, use) -> {};
+    private volatile BiConsumer<Caller, CredentialUse> onClosed = (_, _) -> {};
 
     /**
      * @param listener notified when a connection is refused or closed by the gateway
@@ -141,7 +141,7 @@ public final class Connections {
     /** Adds a connection, and returns the namespace's number of open connections, including the new one. */
     private int add(NamespaceName namespace, Connection connection) {
         AtomicInteger count = new AtomicInteger();
-        open.compute(namespace, (name, before) -> {
+        open.compute(namespace, (_, before) -> {
             Set<Connection> all = before == null ? ConcurrentHashMap.newKeySet() : before;
             all.add(connection);
             count.set(all.size());
@@ -166,8 +166,8 @@ public final class Connections {
         }
         Set<Connection> sameNamespace = open.get(namespace);
         if (sameNamespace != null && sameNamespace.remove(connection)) {
-            byCaller.computeIfPresent(connection.caller(), (caller, all) -> without(connection, all));
-            open.computeIfPresent(namespace, (name, all) -> all.isEmpty() ? null : all);
+            byCaller.computeIfPresent(connection.caller(), (_, all) -> without(connection, all));
+            open.computeIfPresent(namespace, (_, all) -> all.isEmpty() ? null : all);
         }
     }
 

@@ -210,7 +210,7 @@ public final class LastRefusals implements RegistryListener {
                 // anything else, so it must be correct now. Forget any earlier refusal about the clock.
                 clockSkews.remove(node);
             }
-            append(byEvidence.computeIfAbsent(refusal.evidence(), first -> new LinkedHashMap<>()), subject, refusal);
+            append(byEvidence.computeIfAbsent(refusal.evidence(), _ -> new LinkedHashMap<>()), subject, refusal);
         }
 
         synchronized void putClockSkew(NodeId node, LastRefusal refusal) {
@@ -240,7 +240,7 @@ public final class LastRefusals implements RegistryListener {
                 clockSkews.remove(node);
             }
             for (Map<Object, LastRefusal> table : byEvidence.values()) {
-                table.computeIfPresent(node, (id, refusal) -> refusal.stage().compareTo(stage) > 0 ? refusal : null);
+                table.computeIfPresent(node, (_, refusal) -> refusal.stage().compareTo(stage) > 0 ? refusal : null);
             }
         }
 

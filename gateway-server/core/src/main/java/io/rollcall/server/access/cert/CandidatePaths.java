@@ -70,7 +70,7 @@ final class CandidatePaths {
      */
     CandidatePaths(List<X509Certificate> sent, TrustBundle bundle) {
         this.bundle = bundle;
-        X509Certificate leaf = sent.get(0);
+        X509Certificate leaf = sent.getFirst();
         for (X509Certificate certificate : sent.subList(1, sent.size())) {
             if (isReadable(certificate)
                     && !certificate.equals(leaf)
@@ -108,7 +108,7 @@ final class CandidatePaths {
     }
 
     private void extend(List<X509Certificate> path) {
-        X509Certificate last = path.get(path.size() - 1);
+        X509Certificate last = path.getLast();
         X500Principal issuer = last.getIssuerX500Principal();
         Optional<String> keyId = Extensions.authorityKeyId(last);
         for (TrustedCa anchor : bundle.possibleIssuers(issuer, keyId)) {
@@ -132,7 +132,7 @@ final class CandidatePaths {
                     && !path.contains(next)) {
                 path.add(next);
                 extend(path);
-                path.remove(path.size() - 1);
+                path.removeLast();
             }
         }
     }
@@ -144,7 +144,7 @@ final class CandidatePaths {
     private static boolean isReadable(X509Certificate certificate) {
         try {
             return certificate.getBasicConstraints() >= -1;
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             return false; // The certificate cannot be parsed, so it is skipped instead of failing the handshake.
         }
     }

@@ -73,7 +73,7 @@ public final class CertificateLimits {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             return limit(names == null ? 0 : names.size(), "subject alternative names", MAX_NAMES);
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return Optional.of("has subject alternative names that cannot be parsed");
         }
     }

@@ -63,7 +63,7 @@ public final class CertificateStrength {
             AlgorithmParameters parameters = AlgorithmParameters.getInstance("RSASSA-PSS");
             parameters.init(encoded);
             return parameters.getParameterSpec(PSSParameterSpec.class).getDigestAlgorithm();
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException | IOException _) {
             return ""; // The parameters cannot be parsed. An empty hash name makes the signature count as weak.
         }
     }

@@ -46,7 +46,7 @@ final class Extensions {
         try {
             return value(certificate, SUBJECT_KEY_IDENTIFIER)
                     .map(der -> HexFormat.of().formatHex(content(der, OCTET_STRING)));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty(); // The identifier only helps to find the issuer, so a malformed one can be ignored.
         }
     }
@@ -66,7 +66,7 @@ final class Extensions {
                             && fields[1] > 0
                             && 2 + fields[1] <= fields.length)
                     .map(fields -> HexFormat.of().formatHex(fields, 2, 2 + fields[1]));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty(); // The identifier only helps to find the issuer, so a malformed one can be ignored.
         }
     }

@@ -64,7 +64,7 @@ public final class GatewayCa {
      */
     public static GatewayCa load(Path certificateFile, Path keyFile, Clock clock) {
         X509Certificate ca =
-                PemFile.certificates(Setting.TLS_CA.name(), certificateFile).get(0);
+                PemFile.certificates(Setting.TLS_CA.name(), certificateFile).getFirst();
         PrivateKey key = PemFile.privateKey(Setting.TLS_CA_KEY_FILE.name(), keyFile);
         if (CertificateChain.of(List.of(ca), key).isEmpty()) {
             throw new IllegalArgumentException(

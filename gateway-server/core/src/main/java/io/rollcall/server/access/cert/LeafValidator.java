@@ -94,6 +94,6 @@ public final class LeafValidator {
             throw profileViolation(
                     "the certificate must carry its SPIFFE ID in exactly one URI SAN, found " + uris.size());
         }
-        return uris.get(0);
+        return uris.getFirst();
     }
 }

@@ -89,7 +89,7 @@ final class PathValidator {
 
     private static CertificateRefusedException refused(List<X509Certificate> path, CertPathValidatorException e) {
         int index = e.getIndex();
-        X509Certificate failing = index < 0 || index >= path.size() ? path.get(0) : path.get(index);
+        X509Certificate failing = index < 0 || index >= path.size() ? path.getFirst() : path.get(index);
         String name = name(path, failing);
         if (e.getReason() == BasicReason.EXPIRED) {
             return new CertificateRefusedException(
@@ -155,7 +155,7 @@ final class PathValidator {
      * within its path.
      */
     private static String name(List<X509Certificate> path, X509Certificate certificate) {
-        return certificate.equals(path.get(0))
+        return certificate.equals(path.getFirst())
                 ? "the certificate "
                 : "'" + PresentedCertificate.subject(certificate) + "' in the certification path ";
     }

@@ -199,7 +199,7 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
             return Optional.empty();
         }
         if (successors.isEmpty() && isVerifiable && !unverified().isEmpty()) {
-            return Optional.of(name(source, unverified().get(0))
+            return Optional.of(name(source, unverified().getFirst())
                     + "is not signed by a CA in the trust bundle, and the CRL of '" + active.issuer()
                     + "' is missing; use a CRL from that CA");
         }
@@ -211,7 +211,7 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         boolean isOlder = !successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(active));
         if (isOlder && (isVerifiable || readmits)) {
             return Optional.of(name(source, active.issuer()) + "is older ("
-                    + successors.get(0).describe() + ") than the active CRL (" + active.describe()
+                    + successors.getFirst().describe() + ") than the active CRL (" + active.describe()
                     + "); install the latest CRL");
         }
         return readmits
@@ -252,7 +252,7 @@ public record RevocationList(String source, List<ParsedCrl> crls, Optional<Lifet
         try {
             crl.verify(ca.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false; // The CRL was signed by another CA of the same name, or was modified.
         }
     }

@@ -59,8 +59,8 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
                         keySetting + ": " + privateKey + " does not belong to the certificate " + certificate
                                 + "; use the key for which the certificate was issued"));
         List<X509Certificate> chain = resolved.path();
-        requireValidAt(chain.get(0), certificate, now);
-        requireServerUsage(chain.get(0), certificate);
+        requireValidAt(chain.getFirst(), certificate, now);
+        requireServerUsage(chain.getFirst(), certificate);
         chain.forEach(cert -> requireStrong(cert, certificate));
         for (X509Certificate unrelated : resolved.skipped()) {
             if (!chain.contains(unrelated)) {
@@ -70,7 +70,7 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
                         CERTIFICATE,
                         certificate,
                         unrelated.getSubjectX500Principal(),
-                        chain.get(0).getSubjectX500Principal());
+                        chain.getFirst().getSubjectX500Principal());
             }
         }
         return new ServerCertificate(chain, key);
@@ -103,7 +103,7 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
      * Checks that the server certificate in {@code file} chains to the first CA in {@code caFile}, and returns that CA.
      */
     public static X509Certificate requireIssuedBy(Path caFile, Path file, Path key) {
-        X509Certificate ca = PemFile.certificates(Setting.TLS_CA.name(), caFile).get(0);
+        X509Certificate ca = PemFile.certificates(Setting.TLS_CA.name(), caFile).getFirst();
         // Collect the certificates from which the chain can be built. The server's certificate file may contain a
         // cross-signed version of the CA in caFile. Put the CA from caFile first, so that the chain uses it instead of
         // the cross-signed version.

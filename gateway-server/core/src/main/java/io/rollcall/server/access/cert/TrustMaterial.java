@@ -153,7 +153,7 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
         if (certificate != null) {
             throw new CertificateRefusedException(
                     Reason.CERTIFICATE_REVOKED,
-                    certificate.equals(path.get(0))
+                    certificate.equals(path.getFirst())
                             ? "the certificate is revoked by a CRL"
                             : "'" + PresentedCertificate.subject(certificate)
                                     + "' in the certification path is revoked by a CRL");

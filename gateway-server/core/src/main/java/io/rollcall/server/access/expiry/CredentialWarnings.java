@@ -71,7 +71,7 @@ final class CredentialWarnings {
         log.atWarn()
                 .addKeyValue("namespace", lockout.namespace())
                 .addKeyValue(
-                        "node", lockout.nodes().size() == 1 ? lockout.nodes().get(0) : null)
+                        "node", lockout.nodes().size() == 1 ? lockout.nodes().getFirst() : null)
                 .addKeyValue("reason", lockout.cause().code())
                 .log(
                         "{}: {}. To check a node's certificate and token, run 'rollcall doctor' on that node",

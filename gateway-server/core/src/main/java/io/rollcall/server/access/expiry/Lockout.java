@@ -22,7 +22,7 @@ public record Lockout(NamespaceName namespace, NodeStatus status, LikelyCause ca
     static List<Lockout> merge(Collection<Lockout> lockouts) {
         Map<Lockout, Set<NodeId>> groups = new LinkedHashMap<>();
         for (Lockout lockout : lockouts) {
-            groups.computeIfAbsent(lockout.withNodes(List.of()), first -> new LinkedHashSet<>())
+            groups.computeIfAbsent(lockout.withNodes(List.of()), _ -> new LinkedHashSet<>())
                     .addAll(lockout.nodes);
         }
         return groups.entrySet().stream()

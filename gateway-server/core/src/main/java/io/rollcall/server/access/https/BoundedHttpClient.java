@@ -101,7 +101,7 @@ public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration
                     response.getStatus(),
                     response.getHeaders().get(HttpHeader.CONTENT_TYPE),
                     new String(response.getContent(), StandardCharsets.UTF_8));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("canceled");
         } catch (TimeoutException e) {

@@ -70,8 +70,7 @@ final class BufferingHandler extends Handler.Wrapper {
     public boolean handle(Request request, Response response, Callback callback) {
         PlainTextErrorHandler.closeAfterConnect(request, response);
         Exchange exchange = new Exchange(callers.identify(request), request, response, quiet(callback));
-        Request.addCompletionListener(
-                request, failure -> refusals.requestCompleted(exchange.caller(), response.getStatus()));
+        Request.addCompletionListener(request, _ -> refusals.requestCompleted(exchange.caller(), response.getStatus()));
         Permit open;
         try {
             open = requests.open(exchange.caller());
@@ -83,7 +82,7 @@ final class BufferingHandler extends Handler.Wrapper {
             track(exchange, Requester.ANONYMOUS).ifPresent(pending -> refuse(exchange, pending, e));
             return true;
         }
-        Request.addCompletionListener(request, failure -> open.close());
+        Request.addCompletionListener(request, _ -> open.close());
         track(exchange, exchange.caller()).ifPresent(pending -> new Dispatcher(exchange, pending).start());
         return true;
     }
@@ -110,7 +109,7 @@ final class BufferingHandler extends Handler.Wrapper {
             exchange.drop();
             return Optional.empty();
         }
-        Request.addCompletionListener(exchange.request(), failure -> connections.end(client.get(), pending));
+        Request.addCompletionListener(exchange.request(), _ -> connections.end(client.get(), pending));
         return Optional.of(pending);
     }
 

@@ -25,7 +25,7 @@ public final class ClientNetwork {
         try {
             return Network.ofClient(InetAddress.getByName(zone < 0 ? address : address.substring(0, zone)))
                     .toString();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return address;
         }
     }

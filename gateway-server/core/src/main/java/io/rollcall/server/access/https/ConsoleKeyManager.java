@@ -54,7 +54,7 @@ final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
     }
 
     private static boolean isRequested(ServerCertificate certificate, SSLEngine engine) {
-        X509 names = new X509(BROWSERS, certificate.chain().get(0));
+        X509 names = new X509(BROWSERS, certificate.chain().getFirst());
         return ((ExtendedSSLSession) engine.getHandshakeSession())
                 .getRequestedServerNames().stream()
                         .flatMap(name ->

@@ -83,7 +83,7 @@ public final class ConsoleTls implements Reloadable {
             return false;
         }
         try {
-            HostNames.verify(host, certificate.get().chain().get(0));
+            HostNames.verify(host, certificate.get().chain().getFirst());
             return true;
         } catch (CertificateException otherName) {
             return false;

@@ -35,7 +35,7 @@ final class HeaderLimits {
 
     static void applyTo(HttpConfiguration http) {
         http.setRequestHeaderSize(MAX_BYTES);
-        http.addCustomizer((request, responseHeaders) -> withOwnCookies(request));
+        http.addCustomizer((request, _) -> withOwnCookies(request));
     }
 
     /**

@@ -38,7 +38,7 @@ final class UntrustedConnections {
      */
     void add(ClientConnection client) {
         if (!client.isTrusted()) {
-            Group group = byNetwork.computeIfAbsent(client.network(), network -> new Group());
+            Group group = byNetwork.computeIfAbsent(client.network(), _ -> new Group());
             group.queueFor(client).add(client);
             all.add(client);
             group.weight += client.weight();

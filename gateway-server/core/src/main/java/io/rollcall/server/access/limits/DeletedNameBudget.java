@@ -33,7 +33,7 @@ public final class DeletedNameBudget {
     public synchronized void add(@Nullable String teamId, int count) {
         Tenant tenant = tenantOf(teamId);
         SharedCapacity.Account account =
-                accounts.computeIfAbsent(tenant, absent -> memory.new Account(() -> tenant, Purpose.RECORDS));
+                accounts.computeIfAbsent(tenant, _ -> memory.new Account(() -> tenant, Purpose.RECORDS));
         account.add((long) NAME_BYTES * count, 0, 0);
         if (account.holdsOnly(0)) {
             accounts.remove(tenant);

@@ -101,7 +101,7 @@ public final class GatewayBudget implements RegistryListener {
             }
         });
         for (NamespaceName name : namespaces.keySet()) {
-            namespaces.computeIfPresent(name, (same, budget) -> {
+            namespaces.computeIfPresent(name, (_, budget) -> {
                 if (!budget.isUnused()) {
                     return budget;
                 }

@@ -84,7 +84,7 @@ public final class HandshakeBacklog<N, S> {
     }
 
     public void add(N network, S socket) {
-        Deque<Waiting<S>> queue = sockets.computeIfAbsent(network, key -> new ArrayDeque<>(1));
+        Deque<Waiting<S>> queue = sockets.computeIfAbsent(network, _ -> new ArrayDeque<>(1));
         if (queue.isEmpty()) {
             turns.add(new Turn<>(network, queue, ticker.read()));
         }

@@ -140,13 +140,13 @@ public final class MethodPermissions {
         if (!isSelfOnly && subjects.isEmpty()) {
             return null;
         }
-        if (!isSelfOnly || subjects.size() != 1 || !isNodeId(subjects.get(0))) {
+        if (!isSelfOnly || subjects.size() != 1 || !isNodeId(subjects.getFirst())) {
             throw new IllegalStateException(method.getFullName() + " has permission " + permission
                     + ", but its request "
                     + method.getInputType().getName() + " has " + subjects.size() + " field(s) with the subject option"
                     + (isSelfOnly ? " (expected: one int32 field)" : " (expected: none)"));
         }
-        return new Subject(subjects.get(0));
+        return new Subject(subjects.getFirst());
     }
 
     private static boolean isNodeId(FieldDescriptor field) {

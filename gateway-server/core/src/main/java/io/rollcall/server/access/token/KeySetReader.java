@@ -59,7 +59,7 @@ public record KeySetReader(String defaultRsaAlgorithm) {
         for (PublishedKey published : entries(source, json)) {
             try {
                 TokenKey key = published.toTokenKey(JWSAlgorithm.parse(defaultRsaAlgorithm));
-                add(key, byKid.computeIfAbsent(key.kid(), kid -> new LinkedHashSet<>()));
+                add(key, byKid.computeIfAbsent(key.kid(), _ -> new LinkedHashSet<>()));
             } catch (UnusableKeyException e) {
                 ignored.add(new IgnoredKeys.Key(published.kid(), e.category(), String.valueOf(e.getMessage())));
             }

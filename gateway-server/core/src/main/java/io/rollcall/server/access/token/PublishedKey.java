@@ -136,7 +136,7 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
         try {
             ECKey key = ECKey.parse(parameters("kty", "crv", "x", "y"));
             return key(key, algorithm, new ECDSAVerifier(key));
-        } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException e) {
+        } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException _) {
             throw unusable("the coordinates are malformed or not a point on curve " + curve);
         }
     }
@@ -150,7 +150,7 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
                     key.getModulus().decodeToBigInteger(),
                     key.getPublicExponent().decodeToBigInteger());
             return key(key, algorithm, new RSASSAVerifier(key));
-        } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException e) {
+        } catch (ParseException | JOSEException | IllegalArgumentException | IllegalStateException _) {
             throw unusable("the modulus or exponent is malformed");
         }
     }

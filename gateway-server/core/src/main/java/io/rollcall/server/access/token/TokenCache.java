@@ -65,8 +65,8 @@ public final class TokenCache {
     // no longer use, which would look like a memory leak.
     private final Cache<CacheKey, VerifiedToken> cache = Caffeine.newBuilder()
             .maximumWeight(CACHE_CHARS)
-            .weigher((CacheKey key, VerifiedToken token) -> key.header.length())
-            .expireAfter(Expiry.writing((CacheKey key, VerifiedToken token) ->
+            .weigher((CacheKey key, VerifiedToken _) -> key.header.length())
+            .expireAfter(Expiry.writing((CacheKey _, VerifiedToken token) ->
                     Duration.ofMillis(token.validUntilMillis() - lastLookupMillis)))
             .ticker(() -> TimeUnit.MILLISECONDS.toNanos(lastLookupMillis))
             .executor(Runnable::run)

@@ -17,7 +17,7 @@ public record TokenKey(String kid, JWSAlgorithm algorithm, String thumbprint, JW
     boolean verifies(SignedJWT token) {
         try {
             return algorithm.equals(token.getHeader().getAlgorithm()) && token.verify(verifier);
-        } catch (JOSEException e) {
+        } catch (JOSEException _) {
             // The Nimbus JWT library throws if this key is unsuitable for checking the signature. Treat that case as a
             // signature mismatch.
             return false;

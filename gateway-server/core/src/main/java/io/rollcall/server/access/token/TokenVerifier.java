@@ -142,7 +142,7 @@ public final class TokenVerifier {
             if (KEY_PARAMETERS.stream().allMatch(name -> header.get(name) == null)) {
                 return SignedJWT.parse(jwt);
             }
-        } catch (ParseException | RuntimeException e) {
+        } catch (ParseException | RuntimeException _) {
             // Nimbus also reports some invalid headers with unchecked exceptions.
             throw malformed("not a signed JWT");
         }
@@ -192,7 +192,7 @@ public final class TokenVerifier {
         }
         List<String> audiences = claims.requiredStrings("aud");
         if (!audiences.contains(rules.audience())) {
-            String first = Quoted.of(audiences.get(0));
+            String first = Quoted.of(audiences.getFirst());
             throw Refusal.TOKEN_INVALID.because("token: claim aud is " + first
                     + (audiences.size() > 1 ? " and " + (audiences.size() - 1) + " more" : "") + " (expected: "
                     + rules.audience() + ")");

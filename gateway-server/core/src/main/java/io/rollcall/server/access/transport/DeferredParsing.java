@@ -75,7 +75,7 @@ public final class DeferredParsing {
         public Q parse(InputStream stream) {
             try {
                 return withoutUnknownFields(marshaller.parse(stream));
-            } catch (RuntimeException e) { // Any exception here is caused by the caller's input.
+            } catch (RuntimeException _) { // Any exception here is caused by the caller's input.
                 throw Refusal.BAD_MESSAGE.because(
                         "the request cannot be parsed; it must be valid protobuf, use UTF-8 strings and fit the size limit");
             }

@@ -1,6 +1,5 @@
 package io.rollcall.server.access.transport;
 
-import com.google.common.collect.Lists;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
@@ -32,7 +31,7 @@ public final class GrpcServers {
                 .addTransportFilter(OutOfMemoryGuard.around(connectionFilter))
                 .addServices(services.stream().map(DeferredParsing::of).toList());
         // gRPC runs interceptors in the reverse of the order in which they were added.
-        Lists.reverse(outermostFirst).forEach(builder::intercept);
+        outermostFirst.reversed().forEach(builder::intercept);
         return builder.build();
     }
 
@@ -64,7 +63,7 @@ public final class GrpcServers {
             if (!server.awaitTermination(drainTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 server.shutdownNow().awaitTermination();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }

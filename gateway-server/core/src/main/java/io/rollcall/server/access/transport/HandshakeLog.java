@@ -55,7 +55,7 @@ final class HandshakeLog {
             return;
         }
         Throttle throttle = throttles.computeIfAbsent(
-                failure.reason(), reason -> new Throttle(TokenBuckets.oncePer(INTERVAL, ticker), new AtomicLong()));
+                failure.reason(), _ -> new Throttle(TokenBuckets.oncePer(INTERVAL, ticker), new AtomicLong()));
         if (throttle.lines.tryConsume(1)) {
             write(log.atInfo(), failure, throttle.suppressed.getAndSet(0));
         } else {

@@ -121,7 +121,7 @@ final class HandshakeQueue {
 
     /** Queues the next step of a handshake in progress, such as processing a message from the client. */
     void resume(Network client, Runnable step) {
-        steps.computeIfAbsent(client, key -> new ArrayDeque<>(1)).add(step);
+        steps.computeIfAbsent(client, _ -> new ArrayDeque<>(1)).add(step);
         size.incrementAndGet();
         scheduleSlice();
     }

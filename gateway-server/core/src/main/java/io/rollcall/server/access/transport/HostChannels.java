@@ -46,7 +46,7 @@ public final class HostChannels {
         return address.host().contains(":") || Host.isIpAddress(address.host())
                 // Disable proxies, because gRPC would apply the JVM's proxy settings, which are meant for the gateway's
                 // HTTPS requests and not for connections within a gateway cluster.
-                ? NettyChannelBuilder.forAddress(address.host(), address.port()).proxyDetector(target -> null)
+                ? NettyChannelBuilder.forAddress(address.host(), address.port()).proxyDetector(_ -> null)
                 : NettyChannelBuilder.forTarget(SCHEME + ":///" + address);
     }
 
@@ -121,7 +121,7 @@ public final class HostChannels {
                 return StatusOr.fromValue(HostLookups.resolve(address.host()).stream()
                         .map(found -> new EquivalentAddressGroup(new InetSocketAddress(found, address.port())))
                         .toList());
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription(LOOKUP_FAILED + address.host()));
             }
         }

@@ -257,7 +257,7 @@ public final class SocketTracker implements AutoCloseable {
             channel.attr(ADDRESSES).set(addresses);
             open.put(addresses, channel);
             pending.add(handshake);
-            channel.closeFuture().addListener(closed -> untrack(handshake));
+            channel.closeFuture().addListener(_ -> untrack(handshake));
         }
 
         private void untrack(PendingHandshake handshake) {

@@ -21,7 +21,7 @@ final class UnknownMethodRegistry extends HandlerRegistry {
                 .setType(MethodType.UNKNOWN)
                 .setFullMethodName(fullName)
                 .build();
-        return ServerMethodDefinition.create(method, (call, headers) -> {
+        return ServerMethodDefinition.create(method, (_, _) -> {
             throw Refusal.METHOD_UNKNOWN.because("this gateway has no such method");
         });
     }

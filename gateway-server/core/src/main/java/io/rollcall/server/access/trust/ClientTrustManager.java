@@ -222,7 +222,7 @@ public final class ClientTrustManager extends ChainTrustManager {
     private static @Nullable SpiffeId claimedId(X509Certificate leaf) {
         try {
             return LeafValidator.identify(leaf);
-        } catch (CertificateRefusedException e) {
+        } catch (CertificateRefusedException _) {
             return null; // The certificate is being refused anyway, so this parsing error does not need to be reported.
         }
     }

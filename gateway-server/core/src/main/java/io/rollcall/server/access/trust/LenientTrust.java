@@ -67,7 +67,7 @@ public final class LenientTrust {
         for (String key : keys) {
             files.computeIfPresent(
                     key,
-                    (same, file) -> new InputFile(file.toString(), () -> {
+                    (_, file) -> new InputFile(file.toString(), () -> {
                         byte[] content = file.read(key, Integer.MAX_VALUE);
                         return switch (key) {
                             case ExternalTrust.JWKS -> new String(content, UTF_8).getBytes(UTF_8);

@@ -54,7 +54,7 @@ public record TrustAlarms(Alarms alarms, Optional<NamespaceName> namespace) {
         } else if (!revocations.unverified().isEmpty()) {
             alarms.raise(
                     subject,
-                    "the CRL issued by '" + revocations.unverified().get(0) + "' is not signed by a CA in "
+                    "the CRL issued by '" + revocations.unverified().getFirst() + "' is not signed by a CA in "
                             + bundleName(),
                     "the CRL revokes no certificate that a CA in the bundle has issued",
                     "if the CRL's CA was removed, remove the CRL too; otherwise, install the correct CRL or add its CA");

@@ -36,10 +36,10 @@ public final class TrustPolicies {
     private final Map<NamespaceName, TrustPolicy> active = new ConcurrentHashMap<>();
     private final Set<NamespaceName> external = new ConcurrentSkipListSet<>();
     private final AtomicLong generations = new AtomicLong();
-    private volatile Predicate<NamespaceName> isDamaged = namespace -> false;
+    private volatile Predicate<NamespaceName> isDamaged = _ -> false;
     private volatile Runnable onChange = () -> {};
-    private volatile Consumer<NamespaceName> onServed = namespace -> {};
-    private volatile Consumer<NamespaceName> onDropped = namespace -> {};
+    private volatile Consumer<NamespaceName> onServed = _ -> {};
+    private volatile Consumer<NamespaceName> onDropped = _ -> {};
 
     /**
      * @param isBlocked looks up a certificate's holder and serial number in the {@code CertificateBlocklist}. Code that
@@ -107,7 +107,7 @@ public final class TrustPolicies {
      * has no effect if the namespace is not served.
      */
     public void advanceGeneration(NamespaceName namespace) {
-        active.computeIfPresent(namespace, (name, policy) -> policy.withGeneration(generations.incrementAndGet()));
+        active.computeIfPresent(namespace, (_, policy) -> policy.withGeneration(generations.incrementAndGet()));
         onChange.run();
     }
 

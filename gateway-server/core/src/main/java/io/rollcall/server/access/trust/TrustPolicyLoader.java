@@ -130,7 +130,7 @@ public final class TrustPolicyLoader {
             return true;
         }
         CompletableFuture<Optional<String>> probe =
-                probes.get(remote.endpoint(), (same, _) -> CompletableFuture.supplyAsync(remote::probe, fetchers));
+                probes.get(remote.endpoint(), (_, _) -> CompletableFuture.supplyAsync(remote::probe, fetchers));
         if (!mayWait && !probe.isDone()) {
             return false;
         }

@@ -45,7 +45,7 @@ public final class EnrollPort implements AutoCloseable {
         String host = config.get(Setting.HOST);
         int port = config.get(Setting.ENROLL_PORT);
         HttpsServer https = new HttpsServer(host, port, config.balancersOf("enroll"), tls, HttpVersion.HTTP_1_1);
-        CallerIdentifier callers = request -> Requester.ANONYMOUS;
+        CallerIdentifier callers = _ -> Requester.ANONYMOUS;
         Javalin server = Javalin.create(javalin -> {
             https.configure(javalin, MAX_REQUEST_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());
             javalin.jetty.modifyServer(jetty -> jetty.addEventListener(new ClosedUntilServing()));

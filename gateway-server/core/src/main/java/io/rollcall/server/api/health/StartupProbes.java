@@ -28,8 +28,7 @@ final class StartupProbes implements AutoCloseable {
     StartupProbes(GatewayConfig config, Supplier<String> notReadyText) throws IOException {
         HttpsServer https = HttpsServer.ofConsole(config, HttpsConnector.tls(PemIdentity.read(config)));
         server = Javalin.create(javalin -> {
-            https.configure(
-                    javalin, NO_BODY, request -> Requester.PROBE, ClientLimits.defaults(), Ticker.systemTicker());
+            https.configure(javalin, NO_BODY, _ -> Requester.PROBE, ClientLimits.defaults(), Ticker.systemTicker());
             javalin.routes.before(ctx -> {
                 HealthProbes.respond(ctx, HealthProbes.LIVE.equals(ctx.path()), notReadyText.get());
                 ctx.skipRemainingHandlers();

@@ -98,8 +98,8 @@ public final class StartupRetry {
 
     private static void pause() throws InterruptedIOException {
         try {
-            Thread.sleep(RETRY_DELAY.toMillis());
-        } catch (InterruptedException e) {
+            Thread.sleep(RETRY_DELAY);
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for etcd");
         }

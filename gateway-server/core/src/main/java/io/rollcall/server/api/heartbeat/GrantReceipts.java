@@ -27,7 +27,7 @@ public final class GrantReceipts {
                         RecordGrantReceipt.isDue(session, namespace.state().bootstrap()))
                 .ifPresent(namespace -> namespace
                         .submit(new RecordGrantReceipt(session, registry.clock().instant()))
-                        .whenComplete((state, failure) -> {
+                        .whenComplete((_, failure) -> {
                             if (failure != null) {
                                 log.debug(
                                         "{}: cannot store a grant's receipt; the next heartbeat retries",

@@ -95,7 +95,7 @@ public final class NamespaceSeries {
                 families.add(new Family(new StringBuilder(), new LinkedHashMap<>()));
             }
             isInHeader = isComment;
-            Family family = families.get(families.size() - 1);
+            Family family = families.getLast();
             Matcher label = LABEL.matcher(line);
             if (isComment) {
                 family.header().append(line).append('\n');

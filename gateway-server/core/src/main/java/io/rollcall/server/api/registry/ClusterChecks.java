@@ -50,7 +50,7 @@ public final class ClusterChecks {
             return;
         }
         ClearConflict command = new ClearConflict(state.leader());
-        namespace.submit(command).whenComplete((applied, failure) -> {
+        namespace.submit(command).whenComplete((_, failure) -> {
             pending.remove(namespace.name());
             if (failure != null) {
                 // Log this only at the debug level. A failing store has its own alarm, and this check runs four times

@@ -102,11 +102,11 @@ public final class DepartureService {
                             CurrentCall.identity(),
                             new RecordLastUpdate(
                                     id, incarnation, details, quotas.of(name).registry()))
-                    .whenComplete((state, failure) -> release.run());
+                    .whenComplete((_, _) -> release.run());
         } catch (RefusedException e) {
             applied = CompletableFuture.failedFuture(e);
         }
-        return applied.handle((state, failure) -> {
+        return applied.handle((_, failure) -> {
             if (failure != null) {
                 log.debug("{}: the last update of node {} was dropped: {}", name, id, failure.getMessage());
             }

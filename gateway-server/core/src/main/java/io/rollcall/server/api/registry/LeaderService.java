@@ -70,7 +70,7 @@ public record LeaderService(
         ReportLeader report =
                 new ReportLeader(caller.node(), request.getIncarnation(), leader, term, clock.instant(), isContested);
         Command<ReportLeader.Report> command =
-                RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), report, result -> false);
+                RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), report, _ -> false);
         Replies.send(reply, namespace.submit(CurrentCall.identity(), command), result -> {
             claims.recordReport(namespace, report, result);
             return toResponse(result);
@@ -80,7 +80,7 @@ public record LeaderService(
     private void withdraw(
             NamespaceRegistry namespace, WithdrawLeader withdrawal, StreamObserver<UpdateLeaderResponse> reply) {
         Command<NamespaceState> command =
-                RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), withdrawal, result -> false);
+                RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), withdrawal, _ -> false);
         Replies.send(reply, namespace.submit(CurrentCall.identity(), command), state -> {
             if (state.live(withdrawal.id(), withdrawal.incarnationNumber()).isPresent()) {
                 claims.forget(namespace.name(), withdrawal.id());

@@ -28,7 +28,7 @@ record PageToken(int lastId, long firstRevision) {
             if (!bytes.hasRemaining() && token.lastId >= 0 && token.firstRevision >= 0) {
                 return token;
             }
-        } catch (IllegalArgumentException | BufferUnderflowException e) {
+        } catch (IllegalArgumentException | BufferUnderflowException _) {
             throw invalidToken();
         }
         throw invalidToken();

@@ -53,7 +53,7 @@ public final class ReadService {
         if (state.isDone()) {
             return state;
         }
-        Context.current().addListener(canceled -> state.cancel(false), Runnable::run);
+        Context.current().addListener(_ -> state.cancel(false), Runnable::run);
         return state.exceptionallyCompose(failure -> failure instanceof CancellationException
                 ? new CompletableFuture<>()
                 : CompletableFuture.failedFuture(failure));

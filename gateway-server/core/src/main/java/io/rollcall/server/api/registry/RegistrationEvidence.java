@@ -48,7 +48,7 @@ record RegistrationEvidence(
             boolean isAdoptable = !namespace.state().bootstrap().needsReset(request.policy());
             lostBranches.reportUnknownEpoch(namespace.name(), later.number(), isAdoptable, caller);
             if (request.role().isLeaderEligible() && command.changes(namespace.state())) {
-                return namespace.submit(identity, RateLimitedCommand.wrapIfLimited(rateLimit, command, state -> false));
+                return namespace.submit(identity, RateLimitedCommand.wrapIfLimited(rateLimit, command, _ -> false));
             }
         }
         return CompletableFuture.completedFuture(null);

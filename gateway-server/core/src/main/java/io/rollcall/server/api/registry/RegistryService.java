@@ -144,7 +144,7 @@ public record RegistryService(
         RegistrationEvidence evidence = new RegistrationEvidence(register, served, identity, caller, lostBranches);
         Runnable release = quotas.budget().of(namespace).reserveRegistration(details, before.live(id));
         CompletableFuture<Renewed> registered = (role.isJoining()
-                        ? relaunches.beforeJoin(served).thenCompose(done -> served.submit(identity, command))
+                        ? relaunches.beforeJoin(served).thenCompose(_ -> served.submit(identity, command))
                         : served.submit(identity, command))
                 .exceptionallyCompose(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -155,9 +155,9 @@ public record RegistryService(
                         throw Refusal.DUPLICATE_NODE.because(e.getMessage() + ", which is sending heartbeats");
                     }
                     return evidence.afterRefusal(e.refusal(), rateLimit)
-                            .thenCompose(done -> CompletableFuture.failedFuture(failure));
+                            .thenCompose(_ -> CompletableFuture.failedFuture(failure));
                 })
-                .whenComplete((registration, failure) -> {
+                .whenComplete((registration, _) -> {
                     release.run();
                     if (registration != null) {
                         evidence.afterAcceptance(before);
@@ -165,7 +165,7 @@ public record RegistryService(
                 })
                 .thenCompose(registration -> relaunches
                         .afterChange(served, before, registration.state(), id)
-                        .thenApply(done -> registration))
+                        .thenApply(_ -> registration))
                 // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
                 .thenCompose(registration -> renewer.renewAsOwner(namespace, id, request.getIncarnation())
                         .thenApply(renewal -> requireLive(registration, renewal)));
@@ -228,13 +228,13 @@ public record RegistryService(
                         request.getHasDisk(),
                         request.getUnready(),
                         clock.instant()),
-                state -> false);
+                _ -> false);
         NamespaceRegistry served = registry.of(caller.namespace());
         NamespaceState before = served.state();
         CompletableFuture<NamespaceState> reported = submit(command)
                 .thenCompose(after -> relaunches
                         .afterChange(served, before, after, caller.node())
-                        .thenApply(done -> after));
+                        .thenApply(_ -> after));
         Replies.send(
                 reply,
                 reported,
@@ -265,11 +265,11 @@ public record RegistryService(
                 : served.submit(identity, new RecordProbes(caller.node(), reached, own, clock.instant()));
         if (!killed.isEmpty()) {
             ReportKilled report = new ReportKilled(caller.node(), request.getIncarnation(), killed, clock.instant());
-            recorded = recorded.thenCompose(done -> served.submit(identity, report));
+            recorded = recorded.thenCompose(_ -> served.submit(identity, report));
         }
         Replies.send(
                 reply,
-                recorded.thenCompose(done -> served.submit(identity, command)),
+                recorded.thenCompose(_ -> served.submit(identity, command)),
                 result -> envelope.stamp(lists.messages().epochWait(namespace, result), result.state())
                         .build(),
                 listExecutor);
@@ -377,7 +377,7 @@ public record RegistryService(
                 .chargeNodes(
                         before.nodes().size() + before.endedSessions().byNode().size());
         var current = ReadService.await(namespace, ReadService.revision(request.getNotBefore(), registry));
-        Replies.send(reply, current, state -> statsWithCluster(namespace, policy), listExecutor);
+        Replies.send(reply, current, _ -> statsWithCluster(namespace, policy), listExecutor);
     }
 
     private GetStatsResponse statsWithCluster(NamespaceRegistry namespace, BootstrapPolicy policy) {

@@ -178,7 +178,7 @@ public final class RestoreChecks {
     private void submit(NamespaceRegistry namespace, Command<?> command) {
         NamespaceName name = namespace.name();
         if (pending.add(name)) {
-            namespace.submit(command).whenComplete((after, failure) -> {
+            namespace.submit(command).whenComplete((_, failure) -> {
                 pending.remove(name);
                 if (failure != null) { // A failing store has its own alarm.
                     log.debug("{}: cannot store the state of the restore; the next check retries", name, failure);

@@ -89,7 +89,7 @@ final class WatchMessages implements WatchSink {
     public LogEntry changes(List<LogEntry> entries) {
         int limit = entries.size() == 1 ? maxBytes() : maxEntryBytes(ENVELOPE_BYTES);
         EncodedEntries changes = new EncodedEntries();
-        LogEntry last = entries.get(0);
+        LogEntry last = entries.getFirst();
         for (LogEntry entry : entries) {
             byte[] change = service.changes().encoded(namespace, entry);
             if (changes.size() > 0 && changes.size() + change.length > limit) {

@@ -139,7 +139,7 @@ public final class ConfigReader {
         boolean isDefault = !options.containsKey(setting.name()) && !file.root().has(setting.name());
         long available = OpenFiles.limit() - OpenFiles.RESERVED;
         if (isDefault && available > 0) {
-            values.computeIfPresent(setting, (same, defaultValue) -> (int) Math.min((Integer) defaultValue, available));
+            values.computeIfPresent(setting, (_, defaultValue) -> (int) Math.min((Integer) defaultValue, available));
         }
     }
 

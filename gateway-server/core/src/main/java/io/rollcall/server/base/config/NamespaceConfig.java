@@ -30,7 +30,7 @@ public record NamespaceConfig(NamespaceName name, Map<String, String> options, M
 
     /** Returns the namespace's token options and trust files, with each file to be read from this gateway's disk. */
     public ExternalTrust trustOnDisk() {
-        return trust((key, path) -> InputFile.onDisk(path));
+        return trust((_, path) -> InputFile.onDisk(path));
     }
 
     /**

@@ -57,8 +57,8 @@ public record NamespaceDocument(
                 kind,
                 parsed.settings,
                 parsed.resets,
-                trust.map(config -> config.trust(
-                                (key, path) -> sent(section.path(key).asText(), files)))
+                trust.map(config ->
+                                config.trust((key, _) -> sent(section.path(key).asText(), files)))
                         .orElse(null));
     }
 

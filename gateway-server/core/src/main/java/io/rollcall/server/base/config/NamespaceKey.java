@@ -223,7 +223,7 @@ public final class NamespaceKey<T> {
 
     /** Declares a key whose default is the first of its choices. */
     private static NamespaceKey<String> oneOf(String name, List<String> choices, String description) {
-        NamespaceKey<String> key = text(name, choices.get(0), text -> Setting.oneOf(text, choices), description);
+        NamespaceKey<String> key = text(name, choices.getFirst(), text -> Setting.oneOf(text, choices), description);
         key.choices = choices;
         return key;
     }

@@ -120,14 +120,14 @@ final class NamespaceReader {
         value(MAX_TOKEN_LIFETIME).ifPresent(limit -> options.put(MAX_TOKEN_LIFETIME.name(), Durations.format(limit)));
         value(FORCE_REPLACE).ifPresent(id -> options.put(FORCE_REPLACE.name(), id.strip()));
         return NamespaceName.parse(name)
-                .filter(valid -> problems.all().size() == earlierProblems)
+                .filter(_ -> problems.all().size() == earlierProblems)
                 .map(valid -> new NamespaceConfig(valid, options, paths));
     }
 
     private void addKeySet(String value) {
         if (!value.contains("://")) {
             addPath(JWKS, value);
-            paths.computeIfPresent(JWKS.name(), (key, file) -> file.normalize());
+            paths.computeIfPresent(JWKS.name(), (_, file) -> file.normalize());
             return;
         }
         try {

@@ -66,7 +66,7 @@ public final class Setting<T> {
     public static final Setting<String> LOG_LEVEL = new Setting<>(
                     "log-level",
                     "info",
-                    (text, directory) -> logLevel(text),
+                    (text, _) -> logLevel(text),
                     "Minimum severity of the messages to log. One of: " + String.join(", ", LOG_LEVELS) + ".",
                     "TEXT")
             .withChoices(LOG_LEVELS)
@@ -87,7 +87,7 @@ public final class Setting<T> {
     public static final Setting<String> HOST = new Setting<>(
             "host",
             "localhost",
-            (text, directory) -> host(text, Host::canonical),
+            (text, _) -> host(text, Host::canonical),
             "Host name or IP address on which all ports listen.",
             "HOST");
     public static final Setting<Integer> PORT =
@@ -397,7 +397,7 @@ public final class Setting<T> {
     public static final Setting<List<String>> OIDC_SCOPES = new Setting<>(
             "oidc-scopes",
             "profile",
-            (text, directory) -> ConsoleValues.scopes(text),
+            (text, _) -> ConsoleValues.scopes(text),
             "Comma-separated scopes to request from the OIDC provider, in addition to openid. Some providers send"
                     + " a user's groups only if this list includes groups.",
             "LIST");
@@ -410,7 +410,7 @@ public final class Setting<T> {
     public static final Setting<List<RoleMapping>> OIDC_ROLES = new Setting<>(
                     "oidc-roles",
                     "",
-                    (text, directory) -> RoleMapping.parse(text),
+                    (text, _) -> RoleMapping.parse(text),
                     "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
                             + " namespaces, GROUP=ROLE:team/TEAM for a team and its namespaces, or"
                             + " GROUP=ROLE:NAMESPACE for a single namespace. Put a group that contains"
@@ -458,7 +458,7 @@ public final class Setting<T> {
     public static final Setting<String> ETCD_PREFIX = new Setting<>(
             "etcd-prefix",
             "/rollcall/",
-            (text, directory) -> prefix(text),
+            (text, _) -> prefix(text),
             "Prefix of the gateways' keys in etcd. Must end with a slash.",
             "TEXT");
     public static final Setting<String> ETCD_COMPACT = oneOf(
@@ -510,7 +510,7 @@ public final class Setting<T> {
     public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
             "advertise-ports",
             "",
-            (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
+            (text, _) -> AdvertisedPorts.parse(list(text, Function.identity())),
             "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092. Each"
                     + " defaults to the port on which the gateway listens. For the console, set console-url.",
             "LIST");
@@ -606,7 +606,7 @@ public final class Setting<T> {
     }
 
     private static Setting<String> text(String name, @Nullable String defaultValue, String help) {
-        return new Setting<>(name, defaultValue, (text, directory) -> notEmpty(text), help, "TEXT");
+        return new Setting<>(name, defaultValue, (text, _) -> notEmpty(text), help, "TEXT");
     }
 
     private static Setting<Path> path(String name, @Nullable String defaultValue, String help) {
@@ -625,8 +625,7 @@ public final class Setting<T> {
     }
 
     private static Setting<Integer> number(String name, String defaultValue, int min, int max, String help) {
-        return new Setting<>(name, defaultValue, (text, directory) -> number(text, min, max), help, "N")
-                .withRange(min, max);
+        return new Setting<>(name, defaultValue, (text, _) -> number(text, min, max), help, "N").withRange(min, max);
     }
 
     private static Setting<Integer> port(String name, int defaultPort, String help) {
@@ -638,36 +637,33 @@ public final class Setting<T> {
     }
 
     private static Setting<Duration> duration(String name, String defaultValue, String min, String max, String help) {
-        return new Setting<>(name, defaultValue, (text, directory) -> Durations.parse(text, min, max), help, DURATION)
+        return new Setting<>(name, defaultValue, (text, _) -> Durations.parse(text, min, max), help, DURATION)
                 .withRange(min, max);
     }
 
     private static Setting<Long> size(String name, String defaultValue, String min, String max, String help) {
-        return new Setting<>(name, defaultValue, (text, directory) -> size(text, min, max), help, "SIZE")
-                .withRange(min, max);
+        return new Setting<>(name, defaultValue, (text, _) -> size(text, min, max), help, "SIZE").withRange(min, max);
     }
 
     private static Setting<Integer> intSize(String name, String defaultValue, String min, String max, String help) {
-        return new Setting<>(
-                        name, defaultValue, (text, directory) -> Math.toIntExact(size(text, min, max)), help, "SIZE")
+        return new Setting<>(name, defaultValue, (text, _) -> Math.toIntExact(size(text, min, max)), help, "SIZE")
                 .withRange(min, max);
     }
 
     /** Declares a setting whose value is empty if it is not set. */
     private static <V> Setting<Optional<V>> optional(
             String name, String label, Function<String, V> parser, String help) {
-        Parser<Optional<V>> ifSet =
-                (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(parser.apply(text));
+        Parser<Optional<V>> ifSet = (text, _) -> text.isEmpty() ? Optional.empty() : Optional.of(parser.apply(text));
         return new Setting<>(name, "", ifSet, help, label);
     }
 
     private static <V> Setting<List<V>> listOf(
             String name, String defaultValue, Function<String, V> parser, String help) {
-        return new Setting<>(name, defaultValue, (text, directory) -> list(text, parser), help, "LIST");
+        return new Setting<>(name, defaultValue, (text, _) -> list(text, parser), help, "LIST");
     }
 
     private static Setting<Boolean> flag(String name, String help) {
-        return new Setting<>(name, "false", (text, directory) -> flag(text), help, BOOLEAN)
+        return new Setting<>(name, "false", (text, _) -> flag(text), help, BOOLEAN)
                 .withChoices(List.of("true", "false"));
     }
 
@@ -675,7 +671,7 @@ public final class Setting<T> {
         return new Setting<>(
                         name,
                         defaultValue,
-                        (text, directory) -> oneOf(text, choices),
+                        (text, _) -> oneOf(text, choices),
                         help + " One of: " + String.join(", ", choices) + ".",
                         "TEXT")
                 .withChoices(choices);

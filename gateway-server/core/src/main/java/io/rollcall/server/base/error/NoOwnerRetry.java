@@ -16,8 +16,7 @@ import java.util.function.Supplier;
  */
 public final class NoOwnerRetry {
     /** A policy that never retries, for a standalone gateway, which owns all of its namespaces. */
-    public static final NoOwnerRetry NONE =
-            new NoOwnerRetry(Duration.ZERO, Ticker.systemTicker(), (attempt, delay) -> {});
+    public static final NoOwnerRetry NONE = new NoOwnerRetry(Duration.ZERO, Ticker.systemTicker(), (_, _) -> {});
 
     private static final Duration MIN_DELAY = Duration.ofMillis(50);
 

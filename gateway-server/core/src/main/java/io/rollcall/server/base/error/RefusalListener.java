@@ -5,7 +5,7 @@ import io.grpc.Attributes;
 /** A listener that is notified of each refused call. */
 public interface RefusalListener {
     /** A listener that does nothing. */
-    RefusalListener NOOP = (connection, method, refusal) -> {};
+    RefusalListener NOOP = (_, _, _) -> {};
 
     /**
      * Called once for each refused call. May run on any thread, including an event loop, so it must not block or throw.

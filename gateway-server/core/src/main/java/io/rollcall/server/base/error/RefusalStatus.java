@@ -85,7 +85,7 @@ public final class RefusalStatus {
             if (detail.is(type)) {
                 try {
                     return Optional.of(detail.unpack(type));
-                } catch (InvalidProtocolBufferException e) {
+                } catch (InvalidProtocolBufferException _) {
                     return Optional.empty(); // an unparsable detail is treated as absent
                 }
             }

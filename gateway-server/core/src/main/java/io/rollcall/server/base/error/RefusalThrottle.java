@@ -82,7 +82,7 @@ public final class RefusalThrottle {
      * Returns a throttle that never delays a refusal. Use it for calls whose refusals another throttle already delays.
      */
     public static RefusalThrottle none() {
-        return new RefusalThrottle(connection -> "", Ticker.systemTicker(), (task, after) -> task.run());
+        return new RefusalThrottle(_ -> "", Ticker.systemTicker(), (task, _) -> task.run());
     }
 
     RefusalThrottle(Function<Attributes, Object> tenant, Ticker ticker, Scheduler delayScheduler) {
@@ -123,7 +123,7 @@ public final class RefusalThrottle {
     private long reserve(Object tenantKey) {
         // After a burst, refusals are sent one INTERVAL apart, starting immediately. The token in addition to BURST is
         // for the first of those refusals.
-        Bucket bucket = buckets.computeIfAbsent(tenantKey, key -> TokenBuckets.of(BURST + 1, 1, INTERVAL, ticker));
+        Bucket bucket = buckets.computeIfAbsent(tenantKey, _ -> TokenBuckets.of(BURST + 1, 1, INTERVAL, ticker));
         long wait = bucket.consumeIgnoringRateLimits(1);
         if (wait > MAX_DELAY_NANOS) {
             // The delay is already at its maximum, so return the token. If the bucket's debt kept growing, refusals

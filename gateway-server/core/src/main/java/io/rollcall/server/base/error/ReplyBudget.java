@@ -11,7 +11,7 @@ public interface ReplyBudget {
      * A budget that skips the memory check and accepts every reply. The peer port uses it for replies to other
      * gateways.
      */
-    ReplyBudget UNLIMITED = reply -> {};
+    ReplyBudget UNLIMITED = _ -> {};
 
     /**
      * Checks the budget for one reply. Runs on the sending thread and must not block.

@@ -20,7 +20,7 @@ public final class TenantQueue<T> {
     private final Map<Tenant, Deque<T>> queues = new LinkedHashMap<>();
 
     public void add(Tenant tenant, T item) {
-        queues.computeIfAbsent(tenant, key -> new ArrayDeque<>()).add(item);
+        queues.computeIfAbsent(tenant, _ -> new ArrayDeque<>()).add(item);
     }
 
     public boolean isEmpty() {

@@ -146,7 +146,7 @@ public final class FileWatch {
     private static String ctime(Path file) throws IOException {
         try {
             return String.valueOf(Files.getAttribute(file, "unix:ctime"));
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return "";
         }
     }

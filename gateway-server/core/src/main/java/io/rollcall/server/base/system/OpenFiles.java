@@ -47,7 +47,7 @@ public final class OpenFiles {
             return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                     ? system.getOpenFileDescriptorCount()
                     : 0;
-        } catch (InternalError e) {
+        } catch (InternalError _) {
             return limit(); // Counting requires a free descriptor, so a failure suggests that all are in use.
         }
     }
@@ -86,7 +86,7 @@ public final class OpenFiles {
         try {
             Files.newInputStream(DEV_NULL).close();
             return false;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }

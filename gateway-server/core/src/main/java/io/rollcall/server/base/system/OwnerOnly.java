@@ -45,7 +45,7 @@ public final class OwnerOnly {
     public static void createFile(Path file) throws IOException {
         try {
             Files.createFile(file, file());
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             restrict(file);
         }
     }
@@ -104,7 +104,7 @@ public final class OwnerOnly {
                     ? Optional.empty()
                     : Optional.of(file + " is accessible to other users (" + PosixFilePermissions.toString(permissions)
                             + "); run 'chmod o= " + ShellWords.quote(file) + "'");
-        } catch (IOException e) {
+        } catch (IOException _) {
             // No warning is needed, because the code that reads the file reports the I/O error.
             return Optional.empty();
         }

@@ -50,7 +50,7 @@ public final class UserPath {
     private static boolean isEncodable(String directory) {
         try {
             return Files.isDirectory(Path.of(directory));
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             return false;
         }
     }

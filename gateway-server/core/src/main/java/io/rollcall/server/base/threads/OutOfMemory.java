@@ -143,7 +143,7 @@ public final class OutOfMemory {
         isExiting = true;
         try {
             err.write(exitLine);
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | Error _) {
             halt.accept(EXIT_CODE);
         }
         halt.accept(EXIT_CODE);

@@ -122,12 +122,12 @@ public final class Watchdog implements AutoCloseable {
     private void run() {
         while (!isClosed) {
             try {
-                Thread.sleep(TICK.toMillis());
+                Thread.sleep(TICK);
                 tick();
                 // Allocate an array to detect a full heap, even if other code has swallowed the OutOfMemoryError.
                 probe = new byte[PROBE_BYTES];
                 probe = null;
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 return; // close() interrupted this thread
             } catch (RuntimeException | Error e) {
                 OutOfMemory.exitIfOutOfMemory(e);

@@ -29,7 +29,7 @@ record ActionForwarder(Registry registry, PeerLinks peers) implements ActionHand
         AtomicReference<Metadata> trailers = new AtomicReference<>();
         CompletableFuture<ActionOutcome> answered =
                 peers.act(action, MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
-        return answered.handle((outcome, refused) -> revisionIn(trailers.get()))
+        return answered.handle((_, _) -> revisionIn(trailers.get()))
                 .thenCompose(barrier::beforeAnswering)
                 .thenCombine(
                         answered,

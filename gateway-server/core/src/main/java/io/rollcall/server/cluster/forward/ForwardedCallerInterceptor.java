@@ -63,7 +63,7 @@ public record ForwardedCallerInterceptor(BiPredicate<Caller, String> isBlocked) 
         try {
             ForwardedCaller caller = ForwardedCaller.parseFrom(header == null ? new byte[0] : header);
             return CallIdentity.forwarded(caller.getId(), caller.getAddress(), caller.getSerial(), caller.getTokenId());
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+        } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
             throw Refusal.BAD_MESSAGE.because(
                     "header rollcall-caller-bin is missing or is not a valid caller identity");
         }

@@ -140,9 +140,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
     @Override
     public void reportRefusedNodes(RefusedNodes request, StreamObserver<RefusedNodesReply> reply) {
         Replies.send(
-                reply,
-                new RefusedNodeReports(registry).store(request),
-                state -> RefusedNodesReply.getDefaultInstance());
+                reply, new RefusedNodeReports(registry).store(request), _ -> RefusedNodesReply.getDefaultInstance());
     }
 
     @Override

@@ -50,7 +50,7 @@ record PeerLeases(
                 .thenCompose(outcome -> switch (outcome.getOutcome()) {
                     case OUTCOME_ACCEPTED ->
                         awaitLocalRevision(namespace, outcome)
-                                .thenApply(caughtUp -> Optional.of(new RemoteSession(
+                                .thenApply(_ -> Optional.of(new RemoteSession(
                                         new LeaseTiming(outcome.getHeartbeatIntervalMs(), outcome.getNodeTimeoutMs()),
                                         followsPause -> {
                                             if (isServing.getAsBoolean()) {
@@ -63,7 +63,7 @@ record PeerLeases(
                                             }
                                         })));
                     case OUTCOME_NOT_FOUND ->
-                        awaitLocalRevision(namespace, outcome).thenApply(caughtUp -> Optional.empty());
+                        awaitLocalRevision(namespace, outcome).thenApply(_ -> Optional.empty());
                     default -> CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
                 });
     }

@@ -17,7 +17,7 @@ public final class PeerStatistics {
     }
 
     private final PeerLinks links;
-    private final Map<CallType, LongAdder> forwarded = Maps.toMap(List.of(CallType.values()), type -> new LongAdder());
+    private final Map<CallType, LongAdder> forwarded = Maps.toMap(List.of(CallType.values()), _ -> new LongAdder());
 
     PeerStatistics(PeerLinks links) {
         this.links = links;

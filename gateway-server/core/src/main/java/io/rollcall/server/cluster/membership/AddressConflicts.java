@@ -38,7 +38,7 @@ public record AddressConflicts(Membership membership, LocalNetwork network, Tick
     public void checkReload(GatewayConfig changed) {
         List<Conflict> conflicts = find(changed, AdvertisedHost.of(changed, network));
         if (!conflicts.isEmpty()) {
-            throw conflicts.get(0).refusal();
+            throw conflicts.getFirst().refusal();
         }
     }
 

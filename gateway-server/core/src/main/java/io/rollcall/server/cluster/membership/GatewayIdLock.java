@@ -86,7 +86,7 @@ public record GatewayIdLock(Etcd etcd, EtcdKeys keys, String gateway, String dir
     private void pause() throws InterruptedIOException {
         try {
             time.pause(POLL_INTERVAL);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for gateway id " + gateway);
         }

@@ -70,7 +70,7 @@ public record PeerFailureDetector(
                 return false;
             } catch (ConnectException refused) {
                 isRefused = true;
-            } catch (SocketTimeoutException | NoRouteToHostException e) {
+            } catch (SocketTimeoutException | NoRouteToHostException _) {
                 return false; // The gateway may be listening at this address.
             } catch (IOException e) {
                 log.debug("the gateway at {} cannot be reached: {}", peer, e.getMessage());

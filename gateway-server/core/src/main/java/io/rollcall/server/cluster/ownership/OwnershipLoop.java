@@ -80,7 +80,7 @@ public final class OwnershipLoop {
             while (!registry.ownsAnySlot() && !isOwnedByPeer() && System.nanoTime() < deadline) {
                 Thread.sleep(5);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -141,11 +141,11 @@ public final class OwnershipLoop {
             if (membership.all().size() > 1) {
                 slots.leave().get(LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             log.warn("the handover of namespaces timed out; other gateways will take over after this gateway exits");
         } catch (ExecutionException e) {
             log.warn("failed to hand over namespaces; other gateways will take over after this gateway exits", e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

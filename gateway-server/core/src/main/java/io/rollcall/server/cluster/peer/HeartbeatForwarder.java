@@ -49,7 +49,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
     private final Map<Long, CompletableFuture<HeartbeatOutcome>> inFlight = new ConcurrentHashMap<>();
     private final AtomicBoolean isSendScheduled = new AtomicBoolean();
     /** Runs tasks serially, on the threads that submit them. */
-    private final Executor sender = new SynchronizationContext((thread, error) -> fail(error));
+    private final Executor sender = new SynchronizationContext((_, error) -> fail(error));
 
     private volatile boolean isClosed;
     private volatile boolean hasEverReplied;

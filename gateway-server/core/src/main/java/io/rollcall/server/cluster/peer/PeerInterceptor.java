@@ -54,7 +54,7 @@ final class PeerInterceptor extends ServerTransportFilter implements ServerInter
             Certificate[] sent = session == null ? new Certificate[0] : session.getPeerCertificates();
             X509Certificate[] chain = Arrays.copyOf(sent, sent.length, X509Certificate[].class);
             return transport.toBuilder().set(PEER, trust.identify(chain)).build();
-        } catch (CertificateRefusedException | SSLPeerUnverifiedException e) {
+        } catch (CertificateRefusedException | SSLPeerUnverifiedException _) {
             return transport; // Without the PEER attribute, all calls on this connection are refused.
         }
     }

@@ -144,7 +144,7 @@ public final class PeerLink implements AutoCloseable {
 
     /** Tells the peer which nodes of a restored namespace this gateway refuses. */
     public void reportRefusedNodes(RefusedNodes nodes) {
-        PeerServiceGrpc.newStub(channel).reportRefusedNodes(nodes, polled(reply -> {}));
+        PeerServiceGrpc.newStub(channel).reportRefusedNodes(nodes, polled(_ -> {}));
     }
 
     /** Requests the revisions of the latest changes that the peer has received from etcd. */

@@ -125,7 +125,7 @@ public final class PeerPortTls {
 
     /** Returns the SPIFFE ID of this gateway's certificate. */
     public String id() {
-        return trust.ownId(certificate.chain().get(0));
+        return trust.ownId(certificate.chain().getFirst());
     }
 
     /**
@@ -137,7 +137,7 @@ public final class PeerPortTls {
      */
     public void reload() {
         ServerCertificate renewed = load();
-        String renewedId = trust.ownId(renewed.chain().get(0));
+        String renewedId = trust.ownId(renewed.chain().getFirst());
         if (!renewedId.equals(id())) {
             throw new IllegalArgumentException("peer-certificate: the new certificate has the SPIFFE ID " + renewedId
                     + ", but the other gateways know this gateway as " + id()

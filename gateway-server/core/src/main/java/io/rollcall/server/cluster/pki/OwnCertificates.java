@@ -170,7 +170,7 @@ public final class OwnCertificates {
     private static Optional<String> certificateName(String host) {
         try {
             return Optional.of(Host.connectable(host).toLowerCase(Locale.ROOT).replaceFirst("(\\.|%.*)$", ""));
-        } catch (BadAddressException e) {
+        } catch (BadAddressException _) {
             return Optional.empty();
         }
     }

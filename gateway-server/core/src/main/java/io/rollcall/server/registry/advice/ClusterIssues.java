@@ -64,7 +64,7 @@ public record ClusterIssues(
         boolean lacksMajority = cluster.lacksMajority();
         List<Issue> issues = new ArrayList<>();
         Optional.ofNullable(cluster.state().leader().conflict())
-                .filter(conflict -> cluster.hasTwoLeaders())
+                .filter(_ -> cluster.hasTwoLeaders())
                 .map(this::ofConflict)
                 .ifPresent(issues::add);
         Optional<Issue> wait = ofWaitForEpoch(byReason);
@@ -129,7 +129,7 @@ public record ClusterIssues(
 
     /** Returns the issue of nodes that are not ready for the same reason, with commands that name only these nodes. */
     public Issue ofNodes(List<NodeHealth> nodes) {
-        return of(nodes.get(0).reason(), nodes);
+        return of(nodes.getFirst().reason(), nodes);
     }
 
     /** Returns one issue for the restart loops among the given nodes, and one for the others. */
@@ -186,7 +186,7 @@ public record ClusterIssues(
                         + Issue.listing(ids),
                 (mayPredateRecovery(reason) ? advice.forOutdatedMember() + "; " : "") + lastResort(reason, advice),
                 cited.stream().map(NodeHealth::id).toList(),
-                cited.get(0).message());
+                cited.getFirst().message());
     }
 
     /** A node's fault can include earlier failures, but the issue speaks of its present silence. */
@@ -202,7 +202,7 @@ public record ClusterIssues(
     }
 
     private NodeAdvice adviceFor(List<Integer> ids) {
-        return new NodeAdvice(namespace, cluster.kind(), ids, cluster.machine(ids.get(0)), commonRun(ids));
+        return new NodeAdvice(namespace, cluster.kind(), ids, cluster.machine(ids.getFirst()), commonRun(ids));
     }
 
     /** Returns the named run to which all of the nodes belong. It may have ended before the current one began. */
@@ -214,7 +214,7 @@ public record ClusterIssues(
                 .distinct()
                 .limit(2)
                 .toList();
-        return runs.size() == 1 ? runs.get(0) : Optional.empty();
+        return runs.size() == 1 ? runs.getFirst() : Optional.empty();
     }
 
     /**
@@ -360,7 +360,7 @@ public record ClusterIssues(
 
     private Issue ofFlappingGroup(List<FlappingNode> nodes) {
         List<Integer> ids = nodes.stream().map(FlappingNode::id).toList();
-        boolean isLoop = nodes.get(0).isRestartLoop();
+        boolean isLoop = nodes.getFirst().isRestartLoop();
         String problem = isLoop
                 ? (ids.size() == 1 ? " is" : " are") + " in a restart loop"
                 : (ids.size() == 1 ? " keeps" : " keep") + " failing and recovering";
@@ -373,7 +373,7 @@ public record ClusterIssues(
                 (isLoop ? adviceFor(ids).forRestartLoop() : adviceFor(ids).forFlapping()) + Issue.listing(ids),
                 "",
                 ids,
-                nodes.get(0).failure());
+                nodes.getFirst().failure());
     }
 
     private Issue ofMissingLeader() {

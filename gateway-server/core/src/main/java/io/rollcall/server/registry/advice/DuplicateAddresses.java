@@ -48,7 +48,7 @@ public final class DuplicateAddresses {
             String address = node.details().address().toLowerCase(Locale.ROOT);
             Node first = firstHolders.putIfAbsent(address, node);
             if (first != null) {
-                shared.computeIfAbsent(address, key -> new ArrayList<>(List.of(first)))
+                shared.computeIfAbsent(address, _ -> new ArrayList<>(List.of(first)))
                         .add(node);
             }
         });
@@ -61,7 +61,7 @@ public final class DuplicateAddresses {
                 Severity.WARNING,
                 CAUSE,
                 Issue.naming(ids) + " advertise the same address "
-                        + nodes.get(0).details().address()
+                        + nodes.getFirst().details().address()
                         + (sharedAddresses > 1 ? ", one of " + sharedAddresses + " shared addresses" : ""),
                 nodes.stream().map(Node::joinedAt).sorted().toList().get(1), // The second node caused the conflict.
                 "a connection to that address reaches at most one of these nodes",

@@ -60,7 +60,7 @@ public record Issue(
         }
         int last = ids.size() - 1;
         return last == 0
-                ? "node " + ids.get(0)
+                ? "node " + ids.getFirst()
                 : "nodes " + Joiner.on(", ").join(ids.subList(0, last)) + " and " + ids.get(last);
     }
 

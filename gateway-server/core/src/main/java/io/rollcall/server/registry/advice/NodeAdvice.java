@@ -147,7 +147,7 @@ record NodeAdvice(
     }
 
     private String node() {
-        return nodes.size() == 1 ? nodes.get(0).toString() : "ID";
+        return nodes.size() == 1 ? nodes.getFirst().toString() : "ID";
     }
 
     private boolean isPod() {

@@ -26,7 +26,7 @@ public final class UnreachableAddresses {
 
     /** Returns at most one warning about loopback addresses, and one about lost addresses. Scans all nodes. */
     public List<Issue> find(NamespaceState state) {
-        return find(state, node -> true);
+        return find(state, _ -> true);
     }
 
     /** Returns the warnings that concern the given node. Scans all nodes. */
@@ -87,7 +87,7 @@ public final class UnreachableAddresses {
                 nodes,
                 nodes.size() == 1
                         ? " advertises the loopback address "
-                                + nodes.get(0).details().host()
+                                + nodes.getFirst().details().host()
                         : " advertise loopback addresses",
                 "not all nodes run on the gateway's machine, and a node that connects to a loopback address reaches only"
                         + " its own machine",
@@ -100,7 +100,8 @@ public final class UnreachableAddresses {
                 "address_lost",
                 nodes,
                 nodes.size() == 1
-                        ? " advertises the address " + nodes.get(0).details().host() + ", which its machine has lost"
+                        ? " advertises the address "
+                                + nodes.getFirst().details().host() + ", which its machine has lost"
                         : " advertise addresses that their machines have lost",
                 "connections to a lost address fail, or reach another machine",
                 "restore the address, or restart the node with the current one");

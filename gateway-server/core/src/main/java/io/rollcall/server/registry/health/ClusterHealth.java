@@ -115,7 +115,7 @@ public final class ClusterHealth {
 
     /** Computes the health of a namespace that has no ephemeral nodes. */
     public ClusterHealth(NamespaceState state, boolean isCurrent, Instant now) {
-        this(state, isCurrent, node -> Machine.UNKNOWN, now);
+        this(state, isCurrent, _ -> Machine.UNKNOWN, now);
     }
 
     /**

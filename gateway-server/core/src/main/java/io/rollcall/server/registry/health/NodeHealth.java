@@ -77,7 +77,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
         }
         for (Node node : namespace.nodes().values()) {
             if (stateOf(node, namespace) != NodeState.READY) {
-                notReady.computeIfAbsent(node.id().value(), id -> of(node, namespace, hasReadyMember));
+                notReady.computeIfAbsent(node.id().value(), _ -> of(node, namespace, hasReadyMember));
             }
         }
         return notReady;
@@ -92,7 +92,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
                 .endedSessions()
                 .departureOf(id)
                 .filter(departure -> departure.isMissingFrom(namespace.bootstrap()))
-                .filter(departure -> namespace
+                .filter(_ -> namespace
                         .live(id)
                         .filter(node -> node.role().isLeaderEligible())
                         .isEmpty());
@@ -165,7 +165,7 @@ public record NodeHealth(int id, NodeState state, Reason reason, Instant since, 
             reason = Reason.REJOINING;
         }
         Instant since =
-                unresolved.filter(it -> reason.isFault()).map(Departure::since).orElse(node.statusSince());
+                unresolved.filter(_ -> reason.isFault()).map(Departure::since).orElse(node.statusSince());
         return new NodeHealth(
                 node.id().value(), state, reason, since, node.details().address(), message);
     }

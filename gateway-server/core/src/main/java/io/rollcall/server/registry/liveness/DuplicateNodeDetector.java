@@ -87,13 +87,13 @@ public final class DuplicateNodeDetector implements RegistryListener {
             // namespace from the map, and must not add the namespace again.
             return;
         }
-        TrackedNodes nodes = namespaces.computeIfAbsent(namespace, name -> new TrackedNodes());
+        TrackedNodes nodes = namespaces.computeIfAbsent(namespace, _ -> new TrackedNodes());
         long now = ticker.read();
         synchronized (nodes) {
             for (LogEntry entry : entries) {
                 if (entry.change() instanceof Change.NodeChanged changed) {
                     String address = changed.node().details().address();
-                    nodes.computeIfAbsent(changed.node().id(), id -> new DuplicateEvidence(address, now))
+                    nodes.computeIfAbsent(changed.node().id(), _ -> new DuplicateEvidence(address, now))
                             .recordChange(
                                     address, changed.ended().map(SessionEnd::reason), window(changed.node()), now);
                 }

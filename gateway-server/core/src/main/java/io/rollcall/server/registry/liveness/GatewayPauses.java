@@ -83,7 +83,7 @@ final class GatewayPauses {
         long now = ticker.read();
         Log before = log;
         List<Pause> pauses = before.pauses();
-        while (!pauses.isEmpty() && since(before, pauses.get(0).end(), now) > retention) {
+        while (!pauses.isEmpty() && since(before, pauses.getFirst().end(), now) > retention) {
             pauses = pauses.subList(1, pauses.size());
         }
         if (isLate(before, now)) {
@@ -173,7 +173,7 @@ final class GatewayPauses {
     }
 
     private static long total(List<Pause> pauses) {
-        return pauses.isEmpty() ? 0 : pauses.get(pauses.size() - 1).total();
+        return pauses.isEmpty() ? 0 : pauses.getLast().total();
     }
 
     private boolean isLate(Log snapshot, long now) {

@@ -140,7 +140,7 @@ public record LeaseRenewer(
      * another gateway had taken over, the session could still be alive at that gateway.
      */
     private static CompletableFuture<Optional<Renewal>> confirmEnded(NamespaceLeases owned) {
-        return owned.ownership().confirm().thenApply(confirmed -> Optional.empty());
+        return owned.ownership().confirm().thenApply(_ -> Optional.empty());
     }
 
     /**

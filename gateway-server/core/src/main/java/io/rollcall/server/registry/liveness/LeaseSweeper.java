@@ -118,7 +118,7 @@ public final class LeaseSweeper implements AutoCloseable {
     public CompletableFuture<Void> sweepNow() {
         return CompletableFuture.runAsync(this::sweep, executor)
                 .thenComposeAsync(
-                        swept -> CompletableFuture.allOf(registry.all().stream()
+                        _ -> CompletableFuture.allOf(registry.all().stream()
                                 .map(this::sweepOf)
                                 .map(NamespaceSweep::whenCommitted)
                                 .toArray(CompletableFuture<?>[]::new)),

@@ -45,7 +45,7 @@ public final class Leases implements RegistryListener {
     private final Ticker ticker;
     private final Map<NamespaceName, NamespaceLeases> namespaces = new ConcurrentHashMap<>();
     private final RemoteHeartbeatAges remoteAges;
-    private volatile Predicate<LeaseTiming> excusesBrokenStream = timing -> false;
+    private volatile Predicate<LeaseTiming> excusesBrokenStream = _ -> false;
 
     public Leases(Ticker ticker) {
         this.ticker = ticker;
@@ -152,7 +152,7 @@ public final class Leases implements RegistryListener {
         return owned == null
                 ? Stream.empty()
                 : owned.disconnected().stream()
-                        .filter(lease -> lease.suspectIf(renewedAt -> lease.isDisconnected()))
+                        .filter(lease -> lease.suspectIf(_ -> lease.isDisconnected()))
                         .map(Lease::session);
     }
 

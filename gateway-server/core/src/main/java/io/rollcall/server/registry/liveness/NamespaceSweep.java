@@ -124,7 +124,7 @@ final class NamespaceSweep {
      * failed.
      */
     CompletableFuture<?> whenCommitted() {
-        return pendingCommit.handle((result, failure) -> true);
+        return pendingCommit.handle((_, _) -> true);
     }
 
     /**
@@ -239,7 +239,7 @@ final class NamespaceSweep {
             commits.add(namespace.submit(new ChangeLeaseTimings(timings)));
         }
         pendingCommit = CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new))
-                .whenComplete((settled, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         log.atWarn()
                                 .addKeyValue("namespace", namespace.name())
@@ -289,8 +289,8 @@ final class NamespaceSweep {
                 .toList();
         CompletableFuture<Integer> committed = namespace
                 .submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))
-                .whenComplete((settled, failure) -> release(failure == null ? batch : findings));
-        return rest.isEmpty() ? committed : committed.thenCompose(settled -> commitInBatches(rest));
+                .whenComplete((_, failure) -> release(failure == null ? batch : findings));
+        return rest.isEmpty() ? committed : committed.thenCompose(_ -> commitInBatches(rest));
     }
 
     private void release(List<Finding> settled) {

@@ -10,8 +10,7 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface RemoteLeases {
     /** The implementation for a gateway without peers, which refuses every heartbeat. */
-    RemoteLeases NONE =
-            (namespace, node, incarnationNumber) -> CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
+    RemoteLeases NONE = (_, _, _) -> CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
 
     /**
      * Forwards a heartbeat to the namespace's owner.

@@ -91,7 +91,7 @@ final class SendScheduler {
             return false;
         }
         boolean wasIdle = !waiting.containsKey(tenant);
-        waiting.computeIfAbsent(tenant, key -> new ArrayDeque<>()).add(queue);
+        waiting.computeIfAbsent(tenant, _ -> new ArrayDeque<>()).add(queue);
         return wasIdle;
     }
 
@@ -127,7 +127,7 @@ final class SendScheduler {
 
     private void resumeWhenWritten(Tenant tenant) {
         try {
-            whenWritten.get().whenComplete((written, failure) -> pool.execute(() -> runTurn(tenant)));
+            whenWritten.get().whenComplete((_, _) -> pool.execute(() -> runTurn(tenant)));
         } catch (RejectedExecutionException e) {
             log.debug("the event loops shut down before all messages were sent to watchers", e);
         }

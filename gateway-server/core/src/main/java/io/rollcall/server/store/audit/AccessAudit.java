@@ -91,7 +91,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     }
 
     private LongAdder counter(Enum<?> reason) {
-        return counts.computeIfAbsent(reason, absent -> new LongAdder());
+        return counts.computeIfAbsent(reason, _ -> new LongAdder());
     }
 
     @Override

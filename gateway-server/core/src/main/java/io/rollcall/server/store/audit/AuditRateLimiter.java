@@ -94,7 +94,7 @@ public final class AuditRateLimiter {
         long now = ticker.read();
         Key key = new Key(kind, namespace, reason, caller);
         while (true) {
-            Limit limit = limits.computeIfAbsent(key, absent -> new Limit(budget, ticker));
+            Limit limit = limits.computeIfAbsent(key, _ -> new Limit(budget, ticker));
             synchronized (limit) {
                 if (limit.isDropped) {
                     continue;

@@ -144,7 +144,7 @@ public final class AuditReader implements AutoCloseable {
             }
             boolean isFull =
                     batch.stream().mapToLong(row -> row.text().length()).sum() >= MAX_BATCH_BYTES;
-            batch = isFull ? batch(AFTER_ID, batch.get(batch.size() - 1).id()) : List.of();
+            batch = isFull ? batch(AFTER_ID, batch.getLast().id()) : List.of();
         }
     }
 

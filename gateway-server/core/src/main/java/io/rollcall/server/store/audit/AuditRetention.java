@@ -219,7 +219,7 @@ final class AuditRetention {
         if (freedBytes == 0 && batch.size() < (mergesDeletions ? 2 : BATCH_SIZE)) {
             return Optional.empty();
         }
-        ChainHead last = headOf(batch.get(batch.size() - 1));
+        ChainHead last = headOf(batch.getLast());
         long bytes = batch.stream().mapToLong(row -> row.text().length()).sum();
         if (!isIntact(chain, batch)) {
             checkpoints.reportDamage(
@@ -232,7 +232,7 @@ final class AuditRetention {
         }
         AuditEvent deletion = AuditEvent.of(clock.instant(), Kind.RECORDS_DELETED)
                 .inChain(chain.name())
-                .with("first_seq", batch.get(0).seq())
+                .with("first_seq", batch.getFirst().seq())
                 .with("last_seq", last.seq())
                 .with("last_hash", last.hash())
                 .with("limit", reason);

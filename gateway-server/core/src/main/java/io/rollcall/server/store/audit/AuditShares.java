@@ -69,7 +69,7 @@ final class AuditShares {
                 .flatMap(tenant -> divide(tenant, name -> tenants.isDeleted(name) ? "" : name))
                 .flatMap(namespaces -> divide(namespaces, name -> name))
                 .map(single -> {
-                    Chain chain = single.chains().get(0);
+                    Chain chain = single.chains().getFirst();
                     return new Excess(chain, single.excess(), tenants.isDeleted(chain.name()));
                 })
                 .toList();

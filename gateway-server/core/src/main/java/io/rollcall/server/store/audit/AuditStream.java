@@ -78,7 +78,7 @@ final class AuditStream implements AutoCloseable {
                     isLast |= out.checkError(); // a PrintStream never recovers from an error
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

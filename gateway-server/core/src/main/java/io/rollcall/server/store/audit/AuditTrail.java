@@ -81,8 +81,8 @@ public final class AuditTrail {
     private final List<AuditEvent> pending = new ArrayList<>();
 
     private @Nullable AuditTables tables;
-    private volatile Consumer<Optional<NamespaceName>> listener = namespace -> {};
-    private volatile Function<NamespaceName, String> namespaceIds = namespace -> "";
+    private volatile Consumer<Optional<NamespaceName>> listener = _ -> {};
+    private volatile Function<NamespaceName, String> namespaceIds = _ -> "";
     private volatile @Nullable Instant failingSince;
     private volatile Instant failedAt = Instant.EPOCH;
 
@@ -239,7 +239,7 @@ public final class AuditTrail {
         AuditEvent checkpoint = AuditEvent.of(clock.instant(), Kind.CHECKPOINT).inChain(Chain.CHECKPOINTS);
         Work removal = connection -> tables(connection).removeEmptied(isDeleted, checkpoint);
         return write(List.of(checkpoint), records -> database.commit(both(removal, records)))
-                .get(0);
+                .getFirst();
     }
 
     /**

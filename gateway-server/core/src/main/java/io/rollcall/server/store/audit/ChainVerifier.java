@@ -100,7 +100,7 @@ final class ChainVerifier {
         } else if (fault == null) {
             try {
                 accept(record);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 fail(record + " is not valid JSON");
             }
         }
@@ -138,7 +138,7 @@ final class ChainVerifier {
      */
     private ChainState advance(String name, ChainHead expected, AuditRecord witness) {
         boolean isStartOfTail = isTail && !chains.containsKey(name);
-        ChainState chain = chains.computeIfAbsent(name, absent -> new ChainState());
+        ChainState chain = chains.computeIfAbsent(name, _ -> new ChainState());
         if (expected.seq() < chain.head.seq()) {
             fail(witness + " is out of order: it comes after record " + chain.head.seq() + " of chain " + name);
         } else if (expected.seq() == chain.head.seq() && !expected.equals(chain.head)) {

@@ -118,7 +118,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         for (CommandOutcome outcome : outcomes) {
             if (outcome.isAggregated() && !limiter.registrations().needsOwnRecord(outcome)) {
                 withoutRecord
-                        .computeIfAbsent(outcome.namespace(), first -> new ArrayList<>())
+                        .computeIfAbsent(outcome.namespace(), _ -> new ArrayList<>())
                         .add(outcome);
             } else {
                 addEvents(outcome, events);
@@ -131,7 +131,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
             for (int i = 0; i < events.size(); i++) {
                 long seq = positions.get(i).head().seq();
                 uncommitted.merge(
-                        events.get(i).chain(), new SeqRange(seq, seq), (range, next) -> new SeqRange(range.first, seq));
+                        events.get(i).chain(), new SeqRange(seq, seq), (range, _) -> new SeqRange(range.first, seq));
             }
         }
         summarized.putAll(withoutRecord);

@@ -71,7 +71,7 @@ final class RegistrationSummarizer {
 
     void add(CommandOutcome outcome) {
         Change.NodeChanged changed = changed(outcome);
-        windows.compute(key(outcome, changed), (key, present) -> {
+        windows.compute(key(outcome, changed), (_, present) -> {
             Window window = present == null ? new Window(ticker.read()) : present;
             window.firstRevision = window.count++ == 0 ? changed.revision() : window.firstRevision;
             window.lastRevision = changed.revision();
@@ -82,7 +82,8 @@ final class RegistrationSummarizer {
     }
 
     private static Change.NodeChanged changed(CommandOutcome outcome) {
-        if (outcome.entries().size() == 1 && outcome.entries().get(0).change() instanceof Change.NodeChanged changed) {
+        if (outcome.entries().size() == 1
+                && outcome.entries().getFirst().change() instanceof Change.NodeChanged changed) {
             return changed;
         }
         throw new IllegalStateException(outcome.name() + " cannot be summarized: it did not change exactly one node");
@@ -101,7 +102,7 @@ final class RegistrationSummarizer {
         long latest = ticker.read() - (includeUnfinished ? 0 : WINDOW_NANOS);
         List<AuditEvent> summaries = new ArrayList<>();
         for (Key key : windows.keySet()) {
-            windows.computeIfPresent(key, (same, window) -> {
+            windows.computeIfPresent(key, (_, window) -> {
                 if (window.since - latest > 0) {
                     return window;
                 }

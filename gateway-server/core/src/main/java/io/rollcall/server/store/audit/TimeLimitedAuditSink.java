@@ -87,7 +87,7 @@ public final class TimeLimitedAuditSink implements AuditSink {
         Optional<Throwable> failure;
         try {
             failure = Objects.requireNonNull(Uninterruptibles.getUninterruptibly(start(write), timeout));
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             onTimeout.accept(timedOut(timeout));
             return false;
         } catch (ExecutionException e) {

@@ -137,7 +137,7 @@ final class BackupArchive {
             throw unusable(name, MANIFEST + " is " + e.getMessage(), e);
         } catch (ZipException | EOFException | IllegalArgumentException e) {
             throw unusable(name, "it is damaged: " + e.getMessage(), e);
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException _) {
             // Omit the parser's message, which may quote a secret.
             throw unusable(name, MANIFEST + " is malformed", null);
         }

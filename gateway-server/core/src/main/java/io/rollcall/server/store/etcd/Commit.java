@@ -73,7 +73,7 @@ record Commit(
             return Optional.of(read(namespace, value));
         } catch (FormatKey.TooNewException e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -89,7 +89,7 @@ record Commit(
 
     /** Returns whether this is the first commit of a namespace, which may begin at any revision. */
     boolean beginsHistory() {
-        return !branches.isEmpty() && branches.get(0).first() == firstRevision();
+        return !branches.isEmpty() && branches.getFirst().first() == firstRevision();
     }
 
     long firstRevision() {
@@ -100,7 +100,7 @@ record Commit(
      * Returns the number of this commit's history branch (comparable to a PostgreSQL timeline), or 0 if there is none.
      */
     long branch() {
-        return branches.isEmpty() ? 0 : branches.get(branches.size() - 1).number();
+        return branches.isEmpty() ? 0 : branches.getLast().number();
     }
 
     /**

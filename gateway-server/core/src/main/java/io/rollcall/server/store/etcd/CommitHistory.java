@@ -155,8 +155,8 @@ final class CommitHistory implements Etcd.Listener {
             limits.remove(namespace);
             return;
         }
-        Deque<LogEntry> retained = entries.computeIfAbsent(namespace, name -> new ArrayDeque<>());
-        RetainedEntries retention = limits.computeIfAbsent(namespace, name -> new RetainedEntries());
+        Deque<LogEntry> retained = entries.computeIfAbsent(namespace, _ -> new ArrayDeque<>());
+        RetainedEntries retention = limits.computeIfAbsent(namespace, _ -> new RetainedEntries());
         for (LogEntry entry : commit.entries(state.nodes())) {
             if (retained.isEmpty() || entry.revision() == retained.getLast().revision() + 1) {
                 retained.addLast(entry);

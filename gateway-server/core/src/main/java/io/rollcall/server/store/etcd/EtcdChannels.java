@@ -112,7 +112,7 @@ final class EtcdChannels implements AutoCloseable {
             open.shutdownNow();
             try {
                 open.awaitTermination(2, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

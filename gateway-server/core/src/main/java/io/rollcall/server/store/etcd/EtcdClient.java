@@ -79,7 +79,7 @@ public final class EtcdClient implements Etcd {
     private final ScheduledExecutorService endpointChecks = new SharedTimer("etcd-endpoints");
     private final ExecutorService surveys = Executors.newCachedThreadPool(SharedExecutors.daemon("etcd-survey"));
     private final Optional<EtcdLogin> login;
-    private volatile Function<String, Runnable> requestTimer = method -> () -> {};
+    private volatile Function<String, Runnable> requestTimer = _ -> () -> {};
     /** The connection whose cluster id has been checked, or null if there is none. */
     private volatile @Nullable ManagedChannel checked;
 
@@ -397,7 +397,7 @@ public final class EtcdClient implements Etcd {
     /** Reads the configured certificate, key and login files without contacting etcd. */
     private void checkCredentialFiles() throws EtcdException {
         channels.builder(new MemberAddress(
-                address.members().get(0), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+                address.members().getFirst(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         if (login.isPresent()) {
             login.get().readCredentials();
         }

@@ -75,7 +75,7 @@ final class EtcdEndpoints {
             return resolver.resolve(endpoint).stream()
                     .map(socket -> new MemberAddress(endpoint, socket))
                     .toList();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             // HostLookups has logged the failure.
             List<MemberAddress> previous = addresses.stream()
                     .filter(address -> address.endpoint().equals(endpoint))
@@ -100,7 +100,7 @@ final class EtcdEndpoints {
                 .thenComparing(address -> address.socket().isUnresolved())
                 .thenComparing(hung::contains)
                 .thenComparing(address -> !responsive.contains(address)));
-        return order.get(0);
+        return order.getFirst();
     }
 
     /**

@@ -113,7 +113,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
             for (Event event : events) {
                 report(name(event.getKv()), event.getType() == Event.EventType.PUT ? json(event.getKv()) : null);
             }
-            advancePastChange(events.get(events.size() - 1).getKv().getModRevision());
+            advancePastChange(events.getLast().getKv().getModRevision());
         }
 
         private void advancePastChange(long revision) {
@@ -223,7 +223,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
         TxnRequest.Builder request =
                 TxnRequest.newBuilder().addCompare(formatNotRaised).addCompare(rollbacks.hasLatestRecordWrite());
         for (Change change : changes) {
-            Stored stored = Requests.retry(ATTEMPTS, e -> true, () -> read(change.kind(), change.key()));
+            Stored stored = Requests.retry(ATTEMPTS, _ -> true, () -> read(change.kind(), change.key()));
             if (!Objects.equals(stored.json(), change.expected())) {
                 return false;
             }
@@ -269,7 +269,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
      */
     private boolean resend(TxnRequest request) throws IOException {
         try {
-            return Requests.retry(ATTEMPTS, e -> true, () -> etcd.txn(request)).getSucceeded();
+            return Requests.retry(ATTEMPTS, _ -> true, () -> etcd.txn(request)).getSucceeded();
         } catch (EtcdException e) {
             if (e.isNoSpace()) {
                 return false;

@@ -100,7 +100,7 @@ public final class EtcdStore implements RegistryStore {
 
                 @Override
                 public void pause(Duration time) throws InterruptedException {
-                    Thread.sleep(time.toMillis());
+                    Thread.sleep(time);
                 }
             };
         }
@@ -327,7 +327,7 @@ public final class EtcdStore implements RegistryStore {
         try {
             timeSource.pause(RETRY_DELAY);
             return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

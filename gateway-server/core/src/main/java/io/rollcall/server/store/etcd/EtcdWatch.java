@@ -269,7 +269,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
         int first = Iterables.indexOf(events, event -> event.getKv().getModRevision() >= source.from);
         if (first >= 0) {
             listener.changed(events.subList(first, events.size()));
-            long last = events.get(events.size() - 1).getKv().getModRevision();
+            long last = events.getLast().getKv().getModRevision();
             // If etcd split its response into fragments, more events of the same revision may follow. In that case, a
             // reconnected watch must deliver that revision again.
             resumeAt(response.getFragment() ? last : last + 1);

@@ -150,7 +150,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         damaged.remove(namespace);
         commits.computeIfPresent(
                 namespace,
-                (name, last) -> last.etcdRevision() > etcdRevision
+                (_, last) -> last.etcdRevision() > etcdRevision
                         ? last
                         : new LatestCommit(etcdRevision, last.revision(), true));
     }

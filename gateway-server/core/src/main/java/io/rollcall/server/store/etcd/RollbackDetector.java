@@ -233,7 +233,7 @@ public final class RollbackDetector {
             // This gateway may have written the key again before the watch has delivered the deletion.
             seen.computeIfPresent(
                     keys.name(event.getKv().getKey()),
-                    (name, last) -> last.modRevision() > event.getKv().getModRevision() ? last : null);
+                    (_, last) -> last.modRevision() > event.getKv().getModRevision() ? last : null);
         }
     }
 

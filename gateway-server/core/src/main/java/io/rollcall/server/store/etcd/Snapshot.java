@@ -114,8 +114,7 @@ record Snapshot(
             NamespaceName namespace = keys.rowNamespace(row.getKey());
             try {
                 NodeId id = keys.rowId(namespace, row.getKey());
-                all.computeIfAbsent(namespace, name -> new Rows())
-                        .add(id, StoredNode.read(namespace, id, row.getValue()));
+                all.computeIfAbsent(namespace, _ -> new Rows()).add(id, StoredNode.read(namespace, id, row.getValue()));
             } catch (IOException e) {
                 damaged.putIfAbsent(namespace, String.valueOf(e.getMessage()));
             }

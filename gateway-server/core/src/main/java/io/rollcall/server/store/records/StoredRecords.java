@@ -70,7 +70,7 @@ public final class StoredRecords<T> {
     private final Kind kind;
     private final Class<T> type;
     private final Listener<T> listener;
-    private volatile ObjIntConsumer<T> meter = (record, count) -> {};
+    private volatile ObjIntConsumer<T> meter = (_, _) -> {};
     private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
 
     /**
@@ -125,7 +125,7 @@ public final class StoredRecords<T> {
 
     /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
     public StoredRecords(RecordStore store, Kind kind, Class<T> type) throws IOException {
-        this(store, kind, type, (record, before, after) -> {});
+        this(store, kind, type, (_, _, _) -> {});
     }
 
     /** Loads the records and registers a listener for later changes. */
@@ -278,7 +278,7 @@ public final class StoredRecords<T> {
         synchronized (lockOf(key)) {
             try {
                 replace(key, expected, value, others);
-            } catch (WriteConflictException | DamagedException e) {
+            } catch (WriteConflictException | DamagedException _) {
                 return false;
             } catch (IOException e) {
                 log.warn(

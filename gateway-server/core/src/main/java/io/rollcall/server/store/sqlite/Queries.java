@@ -55,7 +55,7 @@ public final class Queries {
 
     public static <T> List<T> rows(Connection connection, String sql, RowMapper<T> mapper, Object... parameters)
             throws SQLException {
-        return rowsUntil(connection, sql, mapper, row -> false, parameters);
+        return rowsUntil(connection, sql, mapper, _ -> false, parameters);
     }
 
     /** Returns the rows of a query, up to and including the first row that {@code isLast} accepts. */

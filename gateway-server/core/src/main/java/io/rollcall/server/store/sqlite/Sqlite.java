@@ -156,7 +156,7 @@ final class Sqlite {
                         "SELECT quote(name) FROM sqlite_schema WHERE type = 'table' AND name != 'audit_record'");
         for (String argument : arguments) {
             String result = Queries.strings(connection, "PRAGMA quick_check(" + argument + ")")
-                    .get(0);
+                    .getFirst();
             if (!"ok".equals(result)) {
                 throw file.damaged(result);
             }

@@ -72,7 +72,7 @@ public final class SqliteLibrary {
         try {
             load();
         } finally {
-            System.getProperties().compute(DIRECTORY, (name, value) -> configured);
+            System.getProperties().compute(DIRECTORY, (_, _) -> configured);
             delete(tempDirectory);
         }
     }

@@ -102,7 +102,7 @@ record SqliteReader(Connection connection) {
         requireCount(name, "a node", body.nodes(), nodes.size());
         requireCount(name, "an ended-session", body.ended(), ended.byNode().size());
         requireCount(name, "a branch", body.branches(), branches.size());
-        if (!history.isEmpty() && history.get(history.size() - 1).revision() != body.revision()) {
+        if (!history.isEmpty() && history.getLast().revision() != body.revision()) {
             throw new IOException("namespace " + name
                     + " has a change log whose last entry is not at the namespace's current revision");
         }

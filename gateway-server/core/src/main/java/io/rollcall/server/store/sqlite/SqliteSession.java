@@ -164,7 +164,7 @@ final class SqliteSession {
                     put(addEntry, Row.LOG_ENTRY, number, name, entry.revision(), LogEntryBody.of(entry)));
         }
         writeBranches(
-                number, name, after.branches().oldestFirst(), entries.get(0).revision());
+                number, name, after.branches().oldestFirst(), entries.getFirst().revision());
         Queries.update(
                 dropEntries, number, retention.add(entries, entry -> sizes.getOrDefault(entry.revision(), 0)) - 1);
         putNamespace(number, name, NamespaceBody.of(after));
@@ -180,7 +180,7 @@ final class SqliteSession {
         for (Branches.Branch branch : branches) {
             if (branch.first() >= firstOfBatch) {
                 put(putBranch, Row.BRANCH, number, name, branch.first(), new BranchBody(branch.number()));
-                Queries.update(dropBranches, number, branches.get(0).first());
+                Queries.update(dropBranches, number, branches.getFirst().first());
             }
         }
     }

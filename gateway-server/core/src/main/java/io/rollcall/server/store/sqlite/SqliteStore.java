@@ -64,7 +64,7 @@ public final class SqliteStore implements RegistryStore {
             throws SQLException, IOException {
         this.file = file;
         this.database = new Database(file, connection);
-        this.registryId = Queries.strings(connection, "SELECT id FROM registry").get(0);
+        this.registryId = Queries.strings(connection, "SELECT id FROM registry").getFirst();
         this.session = new SqliteSession(connection);
         this.branch = branch;
         this.committer = database::commit;

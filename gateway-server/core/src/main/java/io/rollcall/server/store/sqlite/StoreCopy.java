@@ -56,7 +56,7 @@ public final class StoreCopy {
         DatabaseFile file = existing(from);
         try (Connection connection = Sqlite.connectReadOnly(file)) {
             Sqlite.checkRegistry(file, connection);
-            return Queries.strings(connection, "SELECT id FROM registry").get(0);
+            return Queries.strings(connection, "SELECT id FROM registry").getFirst();
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }

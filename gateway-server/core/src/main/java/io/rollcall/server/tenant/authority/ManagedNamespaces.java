@@ -156,7 +156,7 @@ public record ManagedNamespaces(
         if (trusted.size() >= (immediately ? MAX_TRUSTED_CAS : 2)) {
             throw new ChangeRefusedException(
                     "rotation_in_progress",
-                    "a CA rotation is in progress until " + trusted.get(0).retiresAt()
+                    "a CA rotation is in progress until " + trusted.getFirst().retiresAt()
                             + " at the latest; to take its next step now, use --force");
         }
         Instant allRenewed = namespace.lastExpiry(now).truncatedTo(ChronoUnit.SECONDS);

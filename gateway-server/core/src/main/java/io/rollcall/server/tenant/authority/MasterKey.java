@@ -97,7 +97,7 @@ public final class MasterKey {
             return owner.equals(encrypted.getHeader().getCustomParam(OWNER))
                     ? Optional.of(encrypted.getPayload().toString())
                     : Optional.empty();
-        } catch (ParseException | JOSEException e) {
+        } catch (ParseException | JOSEException _) {
             return Optional.empty(); // Authenticated encryption cannot distinguish these causes.
         }
     }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class CertificateBlocklist {
     private final StoredRecords<CertificateBlock> blocks;
-    private volatile Consumer<NamespaceName> onChange = namespace -> {};
+    private volatile Consumer<NamespaceName> onChange = _ -> {};
 
     /** @throws IOException if the store is unreadable or corrupt */
     public CertificateBlocklist(RecordStore store, GatewayBudget budget) throws IOException {
@@ -33,7 +33,7 @@ public final class CertificateBlocklist {
                 store,
                 RecordStore.Kind.CERTIFICATE_BLOCK,
                 CertificateBlock.class,
-                (block, before, after) ->
+                (block, _, _) ->
                         onChange.accept(new NamespaceName(block.certificate().namespace())));
         blocks.meter(
                 (block, count) -> budget.of(block.certificate().namespace()).addRecords(RECORD_BYTES * count));

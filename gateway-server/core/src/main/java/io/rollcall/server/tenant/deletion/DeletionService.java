@@ -110,7 +110,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         kinds = ImmutableList.<NamespaceRecords>builder()
                 .add(blocklist::removeAll)
                 .addAll(otherKinds)
-                .add((namespace, conditions) -> records.discardAll(new NamespaceName(namespace)))
+                .add((namespace, _) -> records.discardAll(new NamespaceName(namespace)))
                 .build();
 
         idle = new IdleCollector(base, state, registry, deleter, cluster.audit(), this::havePeersPublished);
@@ -148,7 +148,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         acknowledge();
         try {
             idle.sweep();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -169,7 +169,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             boolean isConflict = Throwables.getRootCause(e) instanceof WriteConflictException;
             log.atLevel(isConflict || thread.isShutdown() ? Level.DEBUG : Level.WARN)
                     .log("cannot forget the names of deleted namespaces; will retry: {}", e.getMessage());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -244,7 +244,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                             .setCause(e)
                             .log("cannot complete the deletion of namespace {}; retrying", name);
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
             }

@@ -61,7 +61,7 @@ final class Deletions {
         this.onChange = base::changed;
         this.budget = new DeletedNameBudget(budget);
         records = new StoredRecords<>(
-                store, RecordStore.Kind.NAMESPACE_DELETION, NamespaceDeletion.class, (deletion, before, after) -> {
+                store, RecordStore.Kind.NAMESPACE_DELETION, NamespaceDeletion.class, (deletion, _, after) -> {
                     if (after == null) {
                         ended.remove(new NamespaceName(deletion.namespace()));
                     } else {

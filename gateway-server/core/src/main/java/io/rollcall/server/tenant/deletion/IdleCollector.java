@@ -158,7 +158,7 @@ final class IdleCollector {
                 if (verdict != Verdict.UNKNOWN && markOf(record).isPresent()) {
                     // A namespace that is marked as closing refuses nodes until it is deleted or reopened, so handle it
                     // first.
-                    due.add(0, record);
+                    due.addFirst(record);
                 } else if (verdict == Verdict.DELETE) {
                     due.add(record);
                 }

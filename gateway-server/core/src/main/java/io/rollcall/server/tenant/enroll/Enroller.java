@@ -70,7 +70,7 @@ public record Enroller(
             throws EnrollmentRefusedException {
         try {
             return issue(request, attempt);
-        } catch (WriteConflictException e) {
+        } catch (WriteConflictException _) {
             throw Reason.TOO_MANY_REQUESTS.because("too many nodes are enrolling; retry shortly");
         } catch (IOException e) {
             log.atWarn().addKeyValue("namespace", attempt.namespace()).log("An enrollment failed: {}", e.getMessage());

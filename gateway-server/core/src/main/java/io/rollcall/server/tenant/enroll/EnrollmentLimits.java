@@ -193,7 +193,7 @@ final class EnrollmentLimits {
         Multiset<Tenant> counts = HashMultiset.create();
         List<T> selected = new ArrayList<>();
         while (!turns.isEmpty()) {
-            Map.Entry<String, Iterator<T>> next = turns.takeTurn(1).get(0);
+            Map.Entry<String, Iterator<T>> next = turns.takeTurn(1).getFirst();
             Tenant tenant = tenants.of(next.getKey());
             if (next.getValue().hasNext() && counts.add(tenant, 1) < max) {
                 selected.add(next.getValue().next());

@@ -122,7 +122,7 @@ public record EnrollmentRequest(
         }
         try {
             return JWSObject.parse(body);
-        } catch (ParseException | RuntimeException e) {
+        } catch (ParseException | RuntimeException _) {
             // Nimbus also reports some invalid headers with unchecked exceptions.
             throw malformed("the body is not a compact JWS with a valid header");
         }
@@ -143,7 +143,7 @@ public record EnrollmentRequest(
             if (signed.verify(verifier)) {
                 return key;
             }
-        } catch (JOSEException | RuntimeException e) {
+        } catch (JOSEException | RuntimeException _) {
             throw malformed("the key in the header cannot verify signatures");
         }
         throw malformed("the signature does not match the key in the header");

@@ -154,13 +154,13 @@ public final class IdentityCollector {
         long max = limits.maxIdentities(namespace.ref());
         if (state.identities().all(namespace.ref()).size() >= max
                 && (usage(namespace).used() >= max
-                        || reclaim(namespace, name -> true).isEmpty())) {
+                        || reclaim(namespace, _ -> true).isEmpty())) {
             throw Reason.NO_FREE_NODE_ID.because(namespace.name() + " has reached its limit of " + max + " enrolled"
                     + " identities; remove unused ones with 'rollcall node remove " + namespace.name()
                     + " ID', or raise quota-nodes");
         }
         if (!state.identities().hasRoom(namespace.ref())
-                && reclaim(namespace, name -> true).isEmpty()) {
+                && reclaim(namespace, _ -> true).isEmpty()) {
             throw Reason.TOO_MANY_REQUESTS.because(namespace.name() + " has used its share of the gateway's memory");
         }
     }
@@ -204,12 +204,12 @@ public final class IdentityCollector {
         Map<String, Sighting> latest = new HashMap<>();
         Map<String, List<EnrolledIdentity>> unused = new HashMap<>();
         for (List<EnrolledIdentity> identities : state.identities().ephemeralByNamespace()) {
-            registryOf(identities.get(0).namespace()).ifPresent(nodes -> {
+            registryOf(identities.getFirst().namespace()).ifPresent(nodes -> {
                 List<EnrolledIdentity> gone = findGone(nodes.state(), identities, latest);
                 state.namespaces()
                         .find(nodes.name().value())
                         .filter(namespace -> nodes.isOwner()
-                                && namespace.ref().equals(identities.get(0).namespace()))
+                                && namespace.ref().equals(identities.getFirst().namespace()))
                         .ifPresent(namespace -> unused.put(namespace.name(), findUnused(namespace, gone)));
             });
         }
@@ -245,7 +245,7 @@ public final class IdentityCollector {
             latest.put(key, new Sighting(size, cutOffAt));
 
             List<SessionEnd> ended = nodes.endedSessions().of(id);
-            boolean hasLeft = ended.isEmpty() || ended.get(0).reason().isRemoval();
+            boolean hasLeft = ended.isEmpty() || ended.getFirst().reason().isRemoval();
             if (nodes.live(id).isEmpty()
                     && (hasLeft || now - cutOffAt > RETURN_NANOS || identity.state(clock.instant()) == State.EXPIRED)) {
                 gone.add(identity);

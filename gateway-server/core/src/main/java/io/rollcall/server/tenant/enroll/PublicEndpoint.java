@@ -59,7 +59,7 @@ public final class PublicEndpoint {
                     return WatchedFiles.Outcome.APPLIED;
                 });
         authorities = read(path);
-        presented = authorities.get(0);
+        presented = authorities.getFirst();
         nodePort = config.get().get(Setting.PORT);
         enrollPort = config.get().get(Setting.ENROLL_PORT);
     }

@@ -83,7 +83,7 @@ public final class Rollout {
                 && Collections.disjoint(endpoint.targets(), endpoint.targetsIn(changed))
                 && state.enrolled(clock.instant()).findAny().isPresent()) {
             throw new IllegalArgumentException("public-addresses: enrolled nodes connect to "
-                    + endpoint.targets().get(0)
+                    + endpoint.targets().getFirst()
                     + "; add the new addresses first, and remove the old ones when no node is outdated");
         }
     }
@@ -116,7 +116,7 @@ public final class Rollout {
                 .find(caller.namespace().value())
                 .flatMap(namespace -> revocations(namespace)
                         .filter(list -> !sha256.isEmpty() && !sha256.equals(ByteString.copyFrom(list.sha256())))
-                        .filter(list -> limits.maySendRevocations(namespace.ref(), caller)))
+                        .filter(_ -> limits.maySendRevocations(namespace.ref(), caller)))
                 .map(RevocationList::text);
     }
 
@@ -154,7 +154,7 @@ public final class Rollout {
                 if (stored.isPresent()) {
                     state.identities().put(stored.get(), stored.get().withVersion(report.version()));
                 }
-            } catch (WriteConflictException e) {
+            } catch (WriteConflictException _) {
                 // Another write has changed the identity's record, so try again in the next call. Waiting for the
                 // client's next report could take hours, because some clients report their version only when they
                 // renew.

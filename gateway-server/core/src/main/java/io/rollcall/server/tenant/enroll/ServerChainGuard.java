@@ -36,7 +36,7 @@ final class ServerChainGuard {
     private final PublicEndpoint endpoint;
     private final Clock clock;
     private String acceptedCa = "";
-    private Predicate<String> previous = host -> false;
+    private Predicate<String> previous = _ -> false;
 
     ServerChainGuard(RecordStore store, EnrollmentState state, PublicEndpoint endpoint, Clock clock) {
         this.store = store;
@@ -49,7 +49,7 @@ final class ServerChainGuard {
     void accept(Path certificate, Path key, GatewayConfig config) throws IOException {
         Predicate<String> names = PemIdentity.hostsOf(ServerCertificate.load(certificate, key, clock.instant())
                 .chain()
-                .get(0));
+                .getFirst());
         X509Certificate ca = ServerCertificate.requireIssuedBy(endpoint.caFile(), certificate, key);
         List<String> hosts = Stream.of(Setting.PUBLIC_ADDRESSES, Setting.ENROLL_ADDRESSES)
                 .flatMap(setting -> config.get(setting).stream())

@@ -27,7 +27,7 @@ public final class HistoryLogs<T extends HistoryLog<T>> {
     private final Function<Ref, T> empty;
     private final Namespaces namespaces;
     private final GatewayBudget budget;
-    private volatile Consumer<NamespaceName> onChange = namespace -> {};
+    private volatile Consumer<NamespaceName> onChange = _ -> {};
 
     /**
      * @param empty creates the log of a namespace that has none
@@ -45,8 +45,7 @@ public final class HistoryLogs<T extends HistoryLog<T>> {
                 store,
                 kind,
                 type,
-                (log, before, after) ->
-                        NamespaceName.parse(log.namespace().name()).ifPresent(onChange));
+                (log, _, _) -> NamespaceName.parse(log.namespace().name()).ifPresent(onChange));
         this.empty = empty;
         this.namespaces = namespaces;
         this.budget = budget;

@@ -133,7 +133,7 @@ public record EnrollmentState(
             namespaces.advanceRotations(this::isStepComplete);
             tokens.prune(deleted);
             identities.prune(deleted, namespaces);
-        } catch (WriteConflictException e) {
+        } catch (WriteConflictException _) {
             log.debug("Stopped pruning, because another gateway or request is changing the same records");
         } catch (IOException e) {
             log.warn("Cannot delete obsolete enrollment records; will retry: {}", e.getMessage());

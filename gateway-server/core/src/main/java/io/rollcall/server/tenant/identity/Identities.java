@@ -262,7 +262,7 @@ public final class Identities {
         // such record. If one exists for a pod's key, it belongs to another identity that has enrolled the same key
         // with a join token.
         Optional<EnrolledKey> key =
-                findKey(identity.namespace(), identity.key()).filter(found -> identity.pod() == null);
+                findKey(identity.namespace(), identity.key()).filter(_ -> identity.pod() == null);
         records.replace(
                 key(identity), identity, null, key.isEmpty() ? List.of() : List.of(keys.change(id, key.get(), null)));
         keys.refresh(id);

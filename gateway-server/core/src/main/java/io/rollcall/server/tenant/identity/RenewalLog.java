@@ -88,7 +88,7 @@ public final class RenewalLog {
                 if (stored.isPresent() && needsWrite(stored.get(), withLastRenewal(stored.get()))) {
                     identities.put(stored.get(), withLastRenewal(stored.get()));
                 }
-            } catch (WriteConflictException e) {
+            } catch (WriteConflictException _) {
                 unwritten.add(key);
                 log.debug("{} changed while its renewal was being stored", key);
             } catch (IOException e) {

@@ -101,7 +101,7 @@ final class RevocationLists {
         Instant minute = clock.instant().truncatedTo(ChronoUnit.MINUTES);
         return cache.compute(
                         namespace.ref(),
-                        (ref, cached) -> cached != null && cached.minute().equals(minute)
+                        (_, cached) -> cached != null && cached.minute().equals(minute)
                                 ? cached
                                 : new Cached(minute, build(namespace, minute, restoredAt)))
                 .list();

@@ -113,7 +113,7 @@ public record Incident(
         private static @Nullable Quotation quotationIn(Issue issue) {
             return issue.message().isEmpty()
                     ? null
-                    : new Quotation(issue.nodes().get(0), issue.message());
+                    : new Quotation(issue.nodes().getFirst(), issue.message());
         }
 
         /**

@@ -82,7 +82,7 @@ public record IncidentLog(
         IncidentLog earlier = withoutLast();
         return earlier.last()
                 .filter(outage -> outage.down() && ongoing.start().equals(outage.end()))
-                .filter(outage -> isBrief(ongoing.start(), now))
+                .filter(_ -> isBrief(ongoing.start(), now))
                 .map(outage -> earlier.withoutLast().plus(outage.endingAt(now)))
                 .orElseGet(() -> earlier.plus(ongoing.endingAt(now)));
     }
@@ -131,7 +131,7 @@ public record IncidentLog(
         return new IncidentLog(
                 namespace,
                 incidents.subList(1, incidents.size()),
-                incidents.get(0).end());
+                incidents.getFirst().end());
     }
 
     @Override

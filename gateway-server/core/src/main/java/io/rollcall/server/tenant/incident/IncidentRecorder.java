@@ -159,7 +159,7 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
      */
     private Pending pendingOf(NamespaceName name, IncidentLog stored) {
         return pending.compute(
-                name, (same, entry) -> entry != null && entry.stored.equals(stored) ? entry : new Pending(stored));
+                name, (_, entry) -> entry != null && entry.stored.equals(stored) ? entry : new Pending(stored));
     }
 
     @SuppressWarnings("ReferenceEquality") // ClusterHealth.of returns the same object until it is outdated.

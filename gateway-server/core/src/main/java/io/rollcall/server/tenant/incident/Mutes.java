@@ -38,8 +38,7 @@ public final class Mutes {
                 store,
                 RecordStore.Kind.MUTE,
                 Mute.class,
-                (mute, before, after) ->
-                        NamespaceName.parse(mute.namespace().name()).ifPresent(onChange));
+                (mute, _, _) -> NamespaceName.parse(mute.namespace().name()).ifPresent(onChange));
         this.namespaces = namespaces;
         this.clock = clock;
     }

@@ -77,7 +77,7 @@ public final class ObservedTime {
     }
 
     private void dropOldest() throws IOException {
-        List<Map.Entry<String, Span>> newestFirst = records.matching(span -> true).entrySet().stream()
+        List<Map.Entry<String, Span>> newestFirst = records.matching(_ -> true).entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(
                         Comparator.comparing(Span::until).reversed()))
                 .toList();

@@ -2,7 +2,6 @@ package io.rollcall.server.tenant.jointoken;
 
 import static io.rollcall.server.access.limits.NamespaceBudget.RECORD_BYTES;
 
-import com.google.common.collect.Lists;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.access.limits.NamespaceBudget;
@@ -59,7 +58,7 @@ public final class JoinTokens {
                 store,
                 Kind.JOIN_TOKEN,
                 JoinTokenRecord.class,
-                (token, before, after) -> onChange.accept(token.namespace().name()));
+                (token, _, _) -> onChange.accept(token.namespace().name()));
         records.meter((token, count) -> budget.of(token.namespace().name()).addRecords(RECORD_BYTES * count));
     }
 
@@ -106,7 +105,7 @@ public final class JoinTokens {
     private void makeSpace(Ref namespace) throws IOException, ChangeRefusedException {
         List<JoinTokenRecord> existing = all(namespace);
         if (existing.size() >= MAX_TOKENS) {
-            JoinTokenRecord oldestFinished = Lists.reverse(existing).stream()
+            JoinTokenRecord oldestFinished = existing.reversed().stream()
                     .filter(token -> !isUsable(token))
                     .findFirst()
                     .orElseThrow(() -> new ChangeRefusedException(namespace.name() + " already has " + MAX_TOKENS

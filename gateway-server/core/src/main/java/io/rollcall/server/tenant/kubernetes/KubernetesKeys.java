@@ -105,7 +105,7 @@ public final class KubernetesKeys {
                 alarms.clear(alarm(name));
             }
         });
-        rules.forEach((name, rule) -> entries.computeIfAbsent(name, any -> start(name, rule, policy)));
+        rules.forEach((name, rule) -> entries.computeIfAbsent(name, _ -> start(name, rule, policy)));
     }
 
     private Entry start(String namespace, KubernetesRule rule, RefreshPolicy policy) {

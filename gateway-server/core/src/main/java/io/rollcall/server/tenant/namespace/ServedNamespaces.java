@@ -90,8 +90,8 @@ public final class ServedNamespaces {
     /** The managed namespaces whose CA this gateway's master key does not decrypt. */
     private final Set<String> undecryptable = new TreeSet<>();
 
-    private volatile Predicate<NamespaceName> isDeferred = name -> false;
-    private volatile Consumer<NamespaceName> onDeleted = name -> {};
+    private volatile Predicate<NamespaceName> isDeferred = _ -> false;
+    private volatile Consumer<NamespaceName> onDeleted = _ -> {};
 
     /**
      * The inputs from which a namespace's trust policy and quotas were last built. They include more than the stored

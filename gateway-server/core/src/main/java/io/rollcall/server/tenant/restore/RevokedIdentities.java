@@ -102,7 +102,7 @@ final class RevokedIdentities {
         restored.find(Kind.JOIN_TOKEN, id, JoinTokenRecord.class)
                 .filter(token -> token.state(carryOver.now()) == JoinTokenRecord.State.USABLE)
                 .filter(token -> later.uses() > token.uses() || later.revocation() != null)
-                .ifPresent(token -> {
+                .ifPresent(_ -> {
                     restored.put(Kind.JOIN_TOKEN, id, later);
                     if (later.revocation() != null) {
                         carryOver.report(

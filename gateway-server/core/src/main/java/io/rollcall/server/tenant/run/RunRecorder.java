@@ -103,8 +103,7 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     private void record(NamespaceName name, Ref namespace, Run run, Instant launch) {
         unsaved.compute(
                 name,
-                (same, earlier) ->
-                        merge(new RunLog(namespace, List.of()), earlier).with(List.of(run)));
+                (_, earlier) -> merge(new RunLog(namespace, List.of()), earlier).with(List.of(run)));
         noteIfFinished(name, run, launch);
     }
 
@@ -123,7 +122,7 @@ public final class RunRecorder implements RegistryListener, AutoCloseable {
     }
 
     private static void submit(NamespaceRegistry namespace, ExcuseEarlierRuns command) {
-        namespace.submit(command).whenComplete((after, failure) -> {
+        namespace.submit(command).whenComplete((_, failure) -> {
             if (failure != null) { // A failing store has its own alarm.
                 log.debug("{}: cannot excuse the earlier runs; the next check retries", namespace.name(), failure);
             }

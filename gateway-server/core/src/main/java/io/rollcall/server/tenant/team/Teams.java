@@ -220,7 +220,7 @@ public final class Teams {
 
     /** @throws ChangeRefusedException if the team has a namespace */
     public void delete(Administrator by, Team seen) throws IOException, ChangeRefusedException {
-        decide(seen.name(), (latest, index) -> {
+        decide(seen.name(), (_, index) -> {
             Set<String> remaining = readNamespaces(index).keySet();
             if (!remaining.isEmpty()) {
                 throw new ChangeRefusedException(
@@ -300,7 +300,7 @@ public final class Teams {
         }
         decide(
                 prefix.get(),
-                (team, index) -> namespaces.remove(
+                (_, index) -> namespaces.remove(
                         name,
                         expected,
                         Stream.concat(others.stream(), Stream.of(index.removing(name)))

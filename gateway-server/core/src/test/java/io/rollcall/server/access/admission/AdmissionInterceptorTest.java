@@ -55,7 +55,7 @@ class AdmissionInterceptorTest {
             new MethodTraffic(),
             name -> TestQuotas.withCallLimits(quotas.effective(name), MAX_CALLS, MAX_CALL_BYTES, MAX_BUFFERED_BYTES),
             quotas.budget(),
-            name -> runtimes.computeIfAbsent(name, absent -> new NamespaceRuntime()),
+            name -> runtimes.computeIfAbsent(name, _ -> new NamespaceRuntime()),
             ticker,
             new Random(1),
             MAX_HEADER_BYTES);
@@ -91,7 +91,7 @@ class AdmissionInterceptorTest {
 
         TestCall begin(Metadata requestHeaders) {
             request.filterContext(alpha)
-                    .run(() -> listener = admission.interceptCall(this, requestHeaders, (call, headers) -> {
+                    .run(() -> listener = admission.interceptCall(this, requestHeaders, (call, _) -> {
                         admitted = call;
                         cost = ReadCost.current();
                         return new RecordingListener(events);
@@ -232,10 +232,9 @@ class AdmissionInterceptorTest {
     @Test
     void aCallRefusedByTheService_releasesItsQuota() {
         for (int i = 0; i < 2 * MAX_CALLS; i++) {
-            assertThatThrownBy(() ->
-                            alpha.run(() -> admission.interceptCall(new TestCall(), new Metadata(), (call, headers) -> {
-                                throw Refusal.BAD_FIELD.because("no");
-                            })))
+            assertThatThrownBy(() -> alpha.run(() -> admission.interceptCall(new TestCall(), new Metadata(), (_, _) -> {
+                        throw Refusal.BAD_FIELD.because("no");
+                    })))
                     .isInstanceOfSatisfying(
                             RefusedException.class,
                             refused -> assertThat(refused.refusal()).isEqualTo(Refusal.BAD_FIELD));

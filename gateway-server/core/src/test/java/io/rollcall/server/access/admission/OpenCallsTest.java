@@ -98,10 +98,9 @@ class OpenCallsTest {
     void i4_aPartialRequest_isChargedAsDirectMemory(int fragments, int bytes, long charge) {
         GatewayBudget budget = new GatewayBudget(1 << 30, 1);
         InboundBuffering.RequestTracer request = new InboundBuffering.RequestTracer();
-        request.startCounting(
-                new OpenCalls(budget.of("alpha")), Quotas.from(TestSettings.DEFAULTS), true, refusal -> {});
+        request.startCounting(new OpenCalls(budget.of("alpha")), Quotas.from(TestSettings.DEFAULTS), true, _ -> {});
 
-        IntStream.range(0, fragments).forEach(fragment -> request.inboundWireSize(bytes));
+        IntStream.range(0, fragments).forEach(_ -> request.inboundWireSize(bytes));
         assertThat(budget.memory().claimed()).isEqualTo(charge);
         long size = (long) fragments * bytes;
         request.inboundMessageRead(0, size, size);

@@ -26,7 +26,7 @@ class StandardServicesInterceptorTest {
     private static @Nullable Message intercept(Message request) {
         AtomicReference<Message> received = new AtomicReference<>();
         ServerCall.Listener<Message> listener = new StandardServicesInterceptor()
-                .interceptCall(null, new Metadata(), (call, headers) -> new ServerCall.Listener<Message>() {
+                .interceptCall(null, new Metadata(), (_, _) -> new ServerCall.Listener<Message>() {
                     @Override
                     public void onMessage(Message message) {
                         received.set(message);

@@ -35,7 +35,7 @@ class FileExpiryTest {
     private Path dir;
 
     private final TestClock clock = new TestClock(NOW);
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private List<CertificateInfo> serverChain = List.of(info(3_650));
     private List<CertificateInfo> peerChain = List.of();
     private TrustPolicies policies;

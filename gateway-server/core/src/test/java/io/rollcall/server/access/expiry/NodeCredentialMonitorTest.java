@@ -67,7 +67,7 @@ class NodeCredentialMonitorTest {
     private static GatewayConfig config;
 
     private final TestClock clock = new TestClock(START);
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private final LastRefusals refusals = new LastRefusals(clock);
     private final List<Lockout> audited = new ArrayList<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -161,7 +161,7 @@ class NodeCredentialMonitorTest {
         }
 
         void openStream() {
-            authenticator.registerStream(call(), RequiredCredentials.CERTIFICATE_AND_TOKEN, refusal -> {});
+            authenticator.registerStream(call(), RequiredCredentials.CERTIFICATE_AND_TOKEN, _ -> {});
         }
 
         void disconnect() {

@@ -77,13 +77,13 @@ class IdentityInterceptorTest {
                 Freshness.ALWAYS_CURRENT,
                 Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, new NoopIdentityListener());
-        identifier = new ConnectionIdentifier(authenticator, transport -> disconnects::incrementAndGet);
+        identifier = new ConnectionIdentifier(authenticator, _ -> disconnects::incrementAndGet);
     }
 
     /** Returns transport attributes with a fake TLS session that supports only {@code getPeerCertificates}. */
     private static Attributes transport(java.security.cert.Certificate... chain) {
         SSLSession session = (SSLSession) Proxy.newProxyInstance(
-                SSLSession.class.getClassLoader(), new Class<?>[] {SSLSession.class}, (proxy, method, arguments) -> {
+                SSLSession.class.getClassLoader(), new Class<?>[] {SSLSession.class}, (_, method, _) -> {
                     assertThat(method.getName()).isEqualTo("getPeerCertificates");
                     if (chain.length == 0) {
                         throw new SSLPeerUnverifiedException("resumed");
@@ -99,12 +99,11 @@ class IdentityInterceptorTest {
     void theService_receivesEveryCallEvent() {
         Attributes ready =
                 identifier.transportReady(transport(alpha.node(1).credential().certificate()));
-        var interceptor = new IdentityInterceptor(authenticator, method -> RequiredCredentials.CERTIFICATE);
+        var interceptor = new IdentityInterceptor(authenticator, _ -> RequiredCredentials.CERTIFICATE);
         for (var method : List.of(GatewayServiceGrpc.getHeartbeatMethod(), GatewayServiceGrpc.getKeepAliveMethod())) {
             RecordingCallListener<HeartbeatRequest> service = new RecordingCallListener<>();
             service.assertAllEventsForwarded(
-                    interceptor.interceptCall(
-                            new FakeServerCall(ready, method), new Metadata(), (call, headers) -> service),
+                    interceptor.interceptCall(new FakeServerCall(ready, method), new Metadata(), (_, _) -> service),
                     HeartbeatRequest.getDefaultInstance());
         }
     }
@@ -122,11 +121,9 @@ class IdentityInterceptorTest {
     /** Makes a call, and returns the {@link LastHeartbeat} that the service finds. */
     private LastHeartbeat callOn(Attributes attributes) {
         AtomicReference<LastHeartbeat> found = new AtomicReference<>();
-        var interceptor = new IdentityInterceptor(authenticator, method -> RequiredCredentials.CERTIFICATE);
+        var interceptor = new IdentityInterceptor(authenticator, _ -> RequiredCredentials.CERTIFICATE);
         interceptor.interceptCall(
-                new FakeServerCall(attributes, GatewayServiceGrpc.getHeartbeatMethod()),
-                new Metadata(),
-                (call, headers) -> {
+                new FakeServerCall(attributes, GatewayServiceGrpc.getHeartbeatMethod()), new Metadata(), (_, _) -> {
                     assertThat(CurrentCall.caller()).hasToString("alpha/node/1");
                     found.set(CurrentCall.lastHeartbeat());
                     return new ServerCall.Listener<>() {};

@@ -216,7 +216,7 @@ class BoundedHttpClientTest {
                 body.write('x');
                 body.flush();
             }
-        } catch (IOException | InterruptedException e) {
+        } catch (IOException | InterruptedException _) {
             testFinished.countDown(); // The client has disconnected.
         }
     }

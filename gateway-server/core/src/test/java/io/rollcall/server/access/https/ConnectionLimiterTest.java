@@ -180,7 +180,7 @@ class ConnectionLimiterTest {
         }
         Socket probe = sockets.get(99);
         limiter.begin(probe.connection, new PendingRequest(Requester.PROBE, ticker.read()));
-        assertThat(areOpen(List.of(sockets.get(0), probe))).containsExactly(false, true);
+        assertThat(areOpen(List.of(sockets.getFirst(), probe))).containsExactly(false, true);
     }
 
     @Test
@@ -188,7 +188,8 @@ class ConnectionLimiterTest {
         List<Socket> sockets = open("192.0.2.1", 2);
         ticker.advance(Duration.ofMillis(1));
         PendingRequest request = new PendingRequest(Requester.ANONYMOUS, ticker.read());
-        connections.end(connections.begin(sockets.get(0).connection, request).orElseThrow(), request);
+        connections.end(
+                connections.begin(sockets.getFirst().connection, request).orElseThrow(), request);
         open("192.0.2.1", 3);
         assertThat(areOpen(sockets)).containsExactly(true, false);
     }

@@ -128,7 +128,7 @@ class GatewayBudgetTest {
         NamespaceBudget greedy = serve("greedy", 0);
         long borrowed = borrowAll(greedy);
 
-        IntStream.range(0, 500).forEach(node -> connect(large));
+        IntStream.range(0, 500).forEach(_ -> connect(large));
         large.reserveRegistration(DETAILS, stateWith(1).live(NodeId.of(1))).run();
         assertThatThrownBy(() -> large.reserveRegistration(DETAILS, Optional.empty()))
                 .hasMessageContaining("none is left");
@@ -143,10 +143,10 @@ class GatewayBudgetTest {
         budget = new GatewayBudget(HEAP, 64);
         NamespaceBudget quiet = serve("quiet", 0);
         NamespaceBudget greedy = serve("greedy", 0);
-        IntStream.range(0, 43).forEach(connection -> greedy.openConnection());
+        IntStream.range(0, 43).forEach(_ -> greedy.openConnection());
 
         assertThatThrownBy(greedy::openConnection).hasMessageContaining("max-connections");
-        IntStream.range(0, 8).forEach(connection -> quiet.openConnection());
+        IntStream.range(0, 8).forEach(_ -> quiet.openConnection());
         assertThat(budget.findShortage(2)).get().asString().contains("max-connections");
     }
 
@@ -185,7 +185,7 @@ class GatewayBudgetTest {
         budget.committed(new NamespaceName("alpha"), state, List.of());
         borrowAll(serve("greedy", 0));
 
-        IntStream.range(0, 5).forEach(node -> connect(tenant));
+        IntStream.range(0, 5).forEach(_ -> connect(tenant));
         assertThat(tenant.tryOpen(GatewayBudget.DIRECT_FACTOR * state.detailBytes()))
                 .isTrue();
     }
@@ -213,10 +213,10 @@ class GatewayBudgetTest {
 
     @Test
     void theAlarm_namesTheLargestTenant_andLastsWhileTheBudgetIsExhausted() {
-        Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+        Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
 
         IntFunction<List<Alarm>> afterSeconds = seconds -> {
-            IntStream.range(0, seconds).forEach(second -> budget.checkAlarms(alarms));
+            IntStream.range(0, seconds).forEach(_ -> budget.checkAlarms(alarms));
             return alarms.all();
         };
         NamespaceBudget quiet = serve("quiet", 5);
@@ -230,7 +230,7 @@ class GatewayBudgetTest {
 
         quiet.addRecords(HEAP);
         assertThat(afterSeconds.apply(1)).singleElement().asString().contains("quiet held");
-        IntStream.range(0, 5).forEach(node -> connect(quiet));
+        IntStream.range(0, 5).forEach(_ -> connect(quiet));
     }
 
     private List<NamespaceBudget> serveTeam(String team, int namespaces) {
@@ -341,7 +341,7 @@ class GatewayBudgetTest {
     @CsvSource({"connections, 1", "connections, 3", "calls, 1", "calls, 20", "records, 20", "identities, 3"})
     void i4_aTeam_borrowsHalfOfTheCommonPool_andLeavesTheRestToAnother(String resource, int namespaces) {
         budget = new GatewayBudget(HEAP, resource.equals("connections") ? 2_000 : 20_000);
-        NamespaceBudget other = serveTeam("web", 1).get(0);
+        NamespaceBudget other = serveTeam("web", 1).getFirst();
 
         long ofTeam = serveTeam("ci", namespaces).stream()
                 .mapToLong(namespace -> take(resource, namespace))
@@ -355,7 +355,7 @@ class GatewayBudgetTest {
 
     @Test
     void i4_aTeamAboveItsHalf_keepsWhatItHolds_andBorrowsAgainBelowIt() {
-        NamespaceBudget sibling = serveTeam("ci", 1).get(0);
+        NamespaceBudget sibling = serveTeam("ci", 1).getFirst();
         NamespaceBudget adopted = serve("ci-db", 4_000);
         long small = 4 << 20;
         budget.tenants().put("ci-db", "ci");
@@ -365,11 +365,11 @@ class GatewayBudgetTest {
         assertThat(sibling.hasRoomToOpen(small)).isFalse();
         assertThat(sibling.tryOpen(small)).as("a loan from the reserve").isTrue();
         assertThat(budget.hasRoomForNamespace(Tenant.team("ci"))).isTrue();
-        IntStream.range(0, 4_000).forEach(node -> connect(adopted));
+        IntStream.range(0, 4_000).forEach(_ -> connect(adopted));
         assertThatThrownBy(() -> adopted.reserveRegistration(DETAILS, Optional.empty()))
                 .hasMessageContaining("none is left");
 
-        IntStream.range(0, 4_000).forEach(node -> {
+        IntStream.range(0, 4_000).forEach(_ -> {
             adopted.closeConnection();
             adopted.release(2 * STREAM_BYTES);
         });

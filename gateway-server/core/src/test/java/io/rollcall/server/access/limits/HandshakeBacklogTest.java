@@ -49,7 +49,7 @@ class HandshakeBacklogTest {
     void i4_aClientThatConnectsAgainAtOnce_isNotAlwaysTheNewest() {
         add("a1", "b1", "c1");
         seconds = 4;
-        assertThat(backlog.next(network -> true)).contains("c1");
+        assertThat(backlog.next(_ -> true)).contains("c1");
         add("c2");
 
         assertThat(takeAll()).isEqualTo("b1 a1 c2");
@@ -64,10 +64,10 @@ class HandshakeBacklogTest {
         seconds = 12;
         assertThat(backlog.removeExpired("d1"::equals)).containsExactly("d1");
         seconds = 30;
-        assertThat(backlog.removeExpired(socket -> false)).containsExactlyInAnyOrder("a1", "x1");
+        assertThat(backlog.removeExpired(_ -> false)).containsExactlyInAnyOrder("a1", "x1");
 
         assertThat(takeAll()).isEqualTo("b1");
-        assertThat(backlog.hasNext(network -> true)).isFalse();
+        assertThat(backlog.hasNext(_ -> true)).isFalse();
     }
 
     @Test
@@ -76,7 +76,7 @@ class HandshakeBacklogTest {
         seconds = 2;
         add("a2", "b1", "c1");
         seconds = 8;
-        backlog.removeExpired(socket -> false);
+        backlog.removeExpired(_ -> false);
 
         assertThat(takeAll()).isEqualTo("a2 c1 b1 d1 a1");
     }

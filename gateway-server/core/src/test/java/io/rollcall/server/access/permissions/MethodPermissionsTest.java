@@ -157,7 +157,7 @@ class MethodPermissionsTest {
                                 .setFullMethodName("unknown.Service/Do")
                                 .build(),
                         (io.grpc.ServerCallHandler<HeartbeatRequest, io.rollcall.v1.HeartbeatResponse>)
-                                (call, headers) -> new io.grpc.ServerCall.Listener<>() {})
+                                (_, _) -> new io.grpc.ServerCall.Listener<>() {})
                 .build();
         assertThatThrownBy(() -> permissions.requireAll(List.of(unknownService)))
                 .isInstanceOf(IllegalStateException.class)

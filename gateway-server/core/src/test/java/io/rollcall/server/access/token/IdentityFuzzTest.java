@@ -43,7 +43,7 @@ class IdentityFuzzTest {
         DevCerts certs = DevCerts.in(dir);
         certs.issue(List.of(NodeRange.parse("alpha:1-1")));
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
-        NamespaceConfig namespace = config.namespaces().get(0);
+        NamespaceConfig namespace = config.namespaces().getFirst();
         KeySource.Keys keys = KeySource.Keys.ofFile(
                 new KeySetReader("RS256").load(namespace.trustOnDisk().jwks()));
         verifier = new TokenVerifier(

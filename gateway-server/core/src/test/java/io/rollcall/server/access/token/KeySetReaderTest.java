@@ -67,7 +67,7 @@ class KeySetReaderTest {
 
     private static Map<String, JWSAlgorithm> algorithms(TokenKeys keys) {
         Map<String, JWSAlgorithm> found = new TreeMap<>();
-        keys.byKid().forEach((kid, named) -> found.put(kid, named.get(0).algorithm()));
+        keys.byKid().forEach((kid, named) -> found.put(kid, named.getFirst().algorithm()));
         return found;
     }
 

@@ -54,7 +54,7 @@ class TokenKeyTest {
         TokenKey key = new KeySetReader("RS256")
                 .parse("here", JSONObjectUtils.toJSONString(Map.of("keys", List.of(published))))
                 .withKid("k")
-                .get(0);
+                .getFirst();
         SignedJWT token = new SignedJWT(
                 new JWSHeader(algorithm),
                 new JWTClaimsSet.Builder().subject("me").build());
@@ -88,6 +88,6 @@ class TokenKeyTest {
         return new KeySetReader("RS256")
                 .parse("here", JSONObjectUtils.toJSONString(Map.of("keys", List.of(published))))
                 .withKid(kid)
-                .get(0);
+                .getFirst();
     }
 }

@@ -122,7 +122,7 @@ class TokenVerifierTest {
         TrustPolicy policy = policies.find(new NamespaceName(namespace.name().toString()));
         for (HostileTokens.Case bad : hostile) {
             if (bad.authorization().size() == 1) {
-                String header = bad.authorization().get(0);
+                String header = bad.authorization().getFirst();
                 assertThatThrownBy(() -> tokens.verify(node3, policy, header, null, NOW.toEpochMilli()))
                         .as(bad.description())
                         .isInstanceOfSatisfying(

@@ -38,7 +38,7 @@ class CertificateReloaderTest {
     private Path dir;
 
     private final TestClock clock = new TestClock(NOW);
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private final List<String> installed = new ArrayList<>();
     private boolean isInvalid;
 

@@ -315,7 +315,7 @@ class EndpointRevocationTest extends EndpointTestBase {
         ManagedChannel channel = endpoint.channel(node.credential());
         OpenStream<HealthCheckResponse> stream = watchHealth(channel);
         channel.shutdownNow();
-        stream.termination.handle((finalStatus, failure) -> finalStatus).join();
+        stream.termination.handle((finalStatus, _) -> finalStatus).join();
 
         await().until(() -> endpoint.openConnections.get() == 0);
         // trackedConnections() decreases slightly later than openConnections does, so wait for it separately.

@@ -96,7 +96,7 @@ class HandshakeBurstTest extends EndpointTestBase {
         port.listener.onHandshakeFailed(failure -> {
             Uninterruptibles.sleepUninterruptibly(HANDSHAKE_COST);
             clientsByLoop
-                    .computeIfAbsent(Thread.currentThread(), loop -> new CopyOnWriteArrayList<>())
+                    .computeIfAbsent(Thread.currentThread(), _ -> new CopyOnWriteArrayList<>())
                     .add(failure.address().split(":")[0]);
         });
 
@@ -226,7 +226,7 @@ class HandshakeBurstTest extends EndpointTestBase {
     @Test
     void socketsThatStillWait_areClosedWithThePort() throws IOException {
         queueBurst();
-        port.listener.onHandshakeFailed(failure -> Uninterruptibles.sleepUninterruptibly(HANDSHAKE_COST));
+        port.listener.onHandshakeFailed(_ -> Uninterruptibles.sleepUninterruptibly(HANDSHAKE_COST));
         loopsReleased.countDown();
 
         port.close();

@@ -69,7 +69,7 @@ class HostLookupsTest {
                 channel.shutdownNow();
             }
             for (int i = 0; i < 2; i++) {
-                HostLookups.resolve(UNRESOLVABLE, host -> new InetAddress[] {InetAddress.getLoopbackAddress()});
+                HostLookups.resolve(UNRESOLVABLE, _ -> new InetAddress[] {InetAddress.getLoopbackAddress()});
             }
         } finally {
             logger.detachAppender(logged);

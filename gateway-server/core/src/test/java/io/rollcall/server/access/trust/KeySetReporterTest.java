@@ -19,7 +19,7 @@ class KeySetReporterTest {
     private static final String UNKNOWN = "{\"kty\":\"AKP\",\"kid\":\"pq\"}";
 
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
-    private final Alarms alarms = new Alarms(new TestClock(Instant.EPOCH), namespace -> {});
+    private final Alarms alarms = new Alarms(new TestClock(Instant.EPOCH), _ -> {});
     private final KeySetReporter reporter = new KeySetReporter(alarms, listener);
 
     private static TokenKeys read(String json) {

@@ -65,7 +65,7 @@ class LenientTrustTest {
         byte[] cleanCa = ca.getBytes(UTF_8);
         byte[] cleanCrl = crl.getBytes(UTF_8);
         String leaf = alpha.node(2).credential().certificatePem();
-        byte[] der = Pem.revocationLists(cleanCrl).get(0).getEncoded();
+        byte[] der = Pem.revocationLists(cleanCrl).getFirst().getEncoded();
         return Stream.of(
                 arguments(ca.getBytes(UTF_16), crl.getBytes(UTF_16)),
                 arguments(("# gr\u00fcn\n" + ca).getBytes(ISO_8859_1), cleanCrl),

@@ -22,12 +22,12 @@ public final class TestTrustPolicies {
 
     /** Loads the policies of all configured namespaces. Every JWKS must be a local file. */
     public static TrustPolicies of(GatewayConfig config, Clock clock) {
-        return of(config, clock, (holder, serial) -> false);
+        return of(config, clock, (_, _) -> false);
     }
 
     static TrustPolicies of(GatewayConfig config, Clock clock, BiPredicate<Caller, String> blocks) {
         TrustPolicies policies = new TrustPolicies(blocks);
-        TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(task -> {
+        TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(_ -> {
             throw new AssertionError("loading keys from files must not start a thread");
         }));
         config.namespaces()
@@ -43,7 +43,7 @@ public final class TestTrustPolicies {
                 policies,
                 TestQuotas.unlimitedBudget(),
                 clock,
-                new Alarms(clock, alarmNamespace -> {}),
+                new Alarms(clock, _ -> {}),
                 new NoopIdentityListener(),
                 background,
                 background);
@@ -66,7 +66,7 @@ public final class TestTrustPolicies {
 
     /** Returns a configuration with only the first namespace, in which the given files are added or replaced. */
     public static GatewayConfig withFiles(GatewayConfig config, Map<String, Path> files) {
-        NamespaceConfig first = config.namespaces().get(0);
+        NamespaceConfig first = config.namespaces().getFirst();
         Map<String, Path> paths = new HashMap<>(first.paths());
         paths.putAll(files);
         NamespaceConfig changed = new NamespaceConfig(first.name(), first.options(), paths);

@@ -65,7 +65,7 @@ class TrustPolicyTest {
     private CertificateAuthority second;
     private X509Certificate issuedByFirst;
     private X509Certificate issuedBySecond;
-    private final TrustPolicies policies = new TrustPolicies((holder, serial) -> false);
+    private final TrustPolicies policies = new TrustPolicies((_, _) -> false);
     private final TrustPolicyLoader loader =
             TestTrustPolicies.loader(policies, clock, Executors.newSingleThreadScheduledExecutor());
     private TestNamespaces namespaces;
@@ -77,12 +77,11 @@ class TrustPolicyTest {
         certs.issue(NodeRange.of("alpha", 1, 2));
         GatewayConfig gateway = ConfigReader.read(certs.configuration(), Map.of());
 
-        namespaces =
-                new TestNamespaces(new TestNamespaces.Store(), gateway, loader, new Alarms(clock, name -> {}), clock);
+        namespaces = new TestNamespaces(new TestNamespaces.Store(), gateway, loader, new Alarms(clock, _ -> {}), clock);
         crl = dir.resolve("alpha/crl.pem");
 
         config = TestTrustPolicies.withFiles(gateway, Map.of("crl", crl));
-        namespace = config.namespaces().get(0);
+        namespace = config.namespaces().getFirst();
         first = certs.namespace("alpha").issuer();
         CertificateSpec another =
                 DevCerts.authoritySpec("alpha").subject("CN=second").validity(NOW, NOW.plus(Duration.ofDays(5)));
@@ -473,7 +472,7 @@ class TrustPolicyTest {
         writeCrls(TestCrls.of(first).repeat(101));
         assertLoadFails("contains 101 CRLs (expected: at most 100)");
 
-        writeCrls(buildCrl(withoutKeyIdentifier -> {}));
+        writeCrls(buildCrl(_ -> {}));
         writeBundle(Stream.generate(() -> CertificateAuthority.selfSigned(DevCerts.authoritySpec("alpha"), clock))
                 .limit(5)
                 .toArray(CertificateAuthority[]::new));

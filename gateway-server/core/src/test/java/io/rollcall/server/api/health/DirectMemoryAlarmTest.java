@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class DirectMemoryAlarmTest {
     private final TestTicker ticker = new TestTicker();
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
     private final DirectMemoryAlarm alarm = new DirectMemoryAlarm(alarms, ticker);
 
     private void refused(RefusedException refusal) {

@@ -43,7 +43,7 @@ class HeartbeatServiceTest {
 
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
     private final DuplicateNodeDetector duplicates = new DuplicateNodeDetector(alarms, ticker);
     private final List<Runnable> deferredTasks = new ArrayList<>();
     private final Client client = new Client();
@@ -60,7 +60,7 @@ class HeartbeatServiceTest {
                 Clock.systemUTC(),
                 System::nanoTime);
         service = new HeartbeatService(
-                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add, (name, session) -> {}),
+                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add, (_, _) -> {}),
                 NoOwnerRetry.NONE,
                 new HeartbeatMessages(
                         registry, duplicates, Optional.empty(), new ReplyEnvelope(registry.id(), registry.freshness())),

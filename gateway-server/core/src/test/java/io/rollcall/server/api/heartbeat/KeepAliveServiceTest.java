@@ -68,12 +68,11 @@ class KeepAliveServiceTest {
                         new Caller.NodeCaller(ALPHA, NODE_1),
                         lastHeartbeat,
                         new HeartbeatService(
-                                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add, (name, session) -> {}),
+                                new LeaseRenewer(leases, RemoteLeases.NONE, deferredTasks::add, (_, _) -> {}),
                                 retry,
                                 new HeartbeatMessages(
                                         registry,
-                                        new DuplicateNodeDetector(
-                                                new Alarms(Clock.systemUTC(), namespace -> {}), ticker),
+                                        new DuplicateNodeDetector(new Alarms(Clock.systemUTC(), _ -> {}), ticker),
                                         Optional.empty(),
                                         new ReplyEnvelope(registry.id(), freshness)),
                                 freshness,

@@ -30,10 +30,8 @@ class EncodedRepliesTest {
     @Test
     void theService_hasTheSameMethods_includingTheEncodedOnes() {
         EncodedReplies replies = new EncodedReplies(generated.getServiceDescriptor())
-                .encoded(GatewayServiceGrpc.getGetNodesMethod(), ServerCalls.asyncUnaryCall((request, reply) -> {}))
-                .encoded(
-                        GatewayServiceGrpc.getWatchNodesMethod(),
-                        ServerCalls.asyncServerStreamingCall((request, reply) -> {}));
+                .encoded(GatewayServiceGrpc.getGetNodesMethod(), ServerCalls.asyncUnaryCall((_, _) -> {}))
+                .encoded(GatewayServiceGrpc.getWatchNodesMethod(), ServerCalls.asyncServerStreamingCall((_, _) -> {}));
         generated.getMethods().stream()
                 .filter(method -> !Set.of("GetNodes", "WatchNodes")
                         .contains(method.getMethodDescriptor().getBareMethodName()))

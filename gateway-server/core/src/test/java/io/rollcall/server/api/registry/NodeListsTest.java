@@ -101,7 +101,7 @@ class NodeListsTest {
     void lastSeen_isRefreshedAfterHalfASecond_andNotBefore() throws IOException {
         alpha.register(1, 11);
         leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
-        double first = listed().get(0).getLastSeen();
+        double first = listed().getFirst().getLastSeen();
         advance(Duration.ofMillis(499));
         TestLease.renew(
                         leases,
@@ -109,10 +109,10 @@ class NodeListsTest {
                         alpha.state().nodes().values().iterator().next().id(),
                         11)
                 .join();
-        assertThat(listed().get(0).getLastSeen()).isEqualTo(first);
+        assertThat(listed().getFirst().getLastSeen()).isEqualTo(first);
         advance(Duration.ofMillis(1));
         assertThat(listed()).isEqualTo(expected());
-        assertThat(listed().get(0).getLastSeen()).isEqualTo(first + 0.499);
+        assertThat(listed().getFirst().getLastSeen()).isEqualTo(first + 0.499);
     }
 
     @Test

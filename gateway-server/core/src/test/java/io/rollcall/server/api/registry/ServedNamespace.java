@@ -67,7 +67,7 @@ final class ServedNamespace implements AutoCloseable {
     final Leases leases = new Leases(ticker);
     final LeaderClaims claims = new LeaderClaims();
     final SplitDetector splits = new SplitDetector(ticker);
-    final Alarms alarms = new Alarms(Clock.systemUTC(), subject -> {});
+    final Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
     /** The number of node lists that were built on the list executor instead of the calling thread. */
     final AtomicInteger offloadedLists = new AtomicInteger();
 
@@ -95,7 +95,7 @@ final class ServedNamespace implements AutoCloseable {
         service = new RegistryService(
                 registry,
                 TestLease.renewer(leases),
-                SETTINGS.leases(namespace -> Optional.empty()),
+                SETTINGS.leases(_ -> Optional.empty()),
                 quotas,
                 new LostBranchDetector(alarms, System::nanoTime),
                 relaunches,
@@ -193,7 +193,7 @@ final class ServedNamespace implements AutoCloseable {
         @Override
         public void onCompleted() {
             if (received.size() == 1) {
-                result.complete(received.get(0));
+                result.complete(received.getFirst());
             } else {
                 result.completeExceptionally(new AssertionError(received.size() + " replies (expected: 1)"));
             }

@@ -62,7 +62,7 @@ class WatchStreamTest {
     private final Feed feed = new Feed(
             100,
             Long.MAX_VALUE,
-            namespace -> 1,
+            _ -> 1,
             new Tenants(),
             Duration.ofSeconds(15),
             new WatchThreads(pool, new ManualScheduler(ticker), ticker));
@@ -82,7 +82,7 @@ class WatchStreamTest {
         service = new WatchService(
                 registry,
                 feed,
-                new LostBranchDetector(new Alarms(Clock.systemUTC(), subject -> {}), ticker),
+                new LostBranchDetector(new Alarms(Clock.systemUTC(), _ -> {}), ticker),
                 new NodeLists(new RegistryMessages(leases, Clock.systemUTC()), ticker),
                 new ChangeMessages(new RegistryMessages(leases, Clock.systemUTC()), ticker),
                 new ReplyEnvelope(registry.id(), registry.freshness()));
@@ -100,7 +100,7 @@ class WatchStreamTest {
     void w1_anUpToDateWatcher_getsProgress_evenInAnEmptyNamespace() {
         watch(after(0));
         assertThat(events()).containsExactly(EventCase.PROGRESS);
-        assertThat(client.responses.get(0).getRevision()).isZero();
+        assertThat(client.responses.getFirst().getRevision()).isZero();
     }
 
     @Test
@@ -120,7 +120,7 @@ class WatchStreamTest {
         register(2, "");
         watch(after(1).setBranch(branch() + 1));
         assertThat(events()).containsExactly(EventCase.RESYNC, EventCase.SNAPSHOT);
-        assertThat(client.responses.get(0).getResync().getReason())
+        assertThat(client.responses.getFirst().getResync().getReason())
                 .isEqualTo(
                         "revision 1 is not in this registry's history; the store may have been restored to an earlier state");
     }
@@ -129,7 +129,7 @@ class WatchStreamTest {
     void w1_theBranchOfAnotherRegistry_isIgnored() {
         register(1, "");
         watch(after(1).setRegistryId("another").setBranch(branch()));
-        assertThat(client.responses.get(0).getResync().getReason())
+        assertThat(client.responses.getFirst().getResync().getReason())
                 .isEqualTo("the request's registry_id does not match the current registry");
     }
 
@@ -224,9 +224,9 @@ class WatchStreamTest {
         register(1, "x".repeat(3_000));
         register(2, "");
         watch(after(0));
-        assertThat(client.responses.get(0).getRevision()).isEqualTo(1);
-        assertThat(client.responses.get(0).getSerializedSize()).isGreaterThan(SMALL_MESSAGE);
-        assertThat(client.responses.get(client.responses.size() - 1).getRevision())
+        assertThat(client.responses.getFirst().getRevision()).isEqualTo(1);
+        assertThat(client.responses.getFirst().getSerializedSize()).isGreaterThan(SMALL_MESSAGE);
+        assertThat(client.responses.getLast().getRevision())
                 .isEqualTo(registry.of(ALPHA).state().revision());
     }
 

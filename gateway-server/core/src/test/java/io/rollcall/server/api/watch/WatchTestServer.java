@@ -90,7 +90,7 @@ final class WatchTestServer implements AutoCloseable {
         feed = new Feed(
                 historySize,
                 Long.MAX_VALUE,
-                namespace -> 100,
+                _ -> 100,
                 new Tenants(),
                 Duration.ofSeconds(15),
                 new WatchThreads(pool, pool, System::nanoTime));
@@ -104,7 +104,7 @@ final class WatchTestServer implements AutoCloseable {
         WatchService service = new WatchService(
                 registry,
                 feed,
-                new LostBranchDetector(new Alarms(Clock.systemUTC(), subject -> {}), System::nanoTime),
+                new LostBranchDetector(new Alarms(Clock.systemUTC(), _ -> {}), System::nanoTime),
                 new NodeLists(new RegistryMessages(leases, Clock.systemUTC()), System::nanoTime),
                 new ChangeMessages(new RegistryMessages(leases, Clock.systemUTC()), System::nanoTime),
                 new ReplyEnvelope(registry.id(), registry.freshness()));

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 class AlarmsTest {
     @Test
     void anAlarm_hasNoControlCharacters() {
-        Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+        Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
 
         alarms.raise(Subject.of(AlarmType.PEERS), "CN=a\u001Bb", "c\nd", "e\u202Ef");
 
-        Alarm alarm = alarms.all().get(0);
+        Alarm alarm = alarms.all().getFirst();
         assertThat(List.of(alarm.problem(), alarm.consequence(), alarm.remedy()))
                 .containsExactly("CN=a?b", "c d", "e?f");
     }

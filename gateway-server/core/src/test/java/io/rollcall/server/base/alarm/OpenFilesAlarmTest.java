@@ -14,7 +14,7 @@ class OpenFilesAlarmTest {
     private static final IOException TOO_MANY_OPEN_FILES =
             new FileSystemException("gateway.yaml", null, "Too many open files");
 
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
     private final AtomicLong open = new AtomicLong(LIMIT);
     private final OpenFilesAlarm alarm = new OpenFilesAlarm(alarms, open::get, LIMIT);
 

@@ -143,8 +143,10 @@ class ConfigReaderTest {
         assertThat(config.get(Setting.MAX_TOKEN_LIFETIME)).isEqualTo(Duration.ofHours(1));
         assertThat(config.get(Setting.JWKS_REFRESH)).isEqualTo(Duration.ofSeconds(60));
         assertThat(config.get(Setting.JWKS_OUTAGE_TOLERANCE)).isEqualTo(Duration.ofHours(1));
-        assertThat(config.namespaces().get(0).trustOnDisk().crl()).isEmpty();
-        assertThat(config.ownSettings().get(config.namespaces().get(0).name()).allowsDiscoveryWithoutToken())
+        assertThat(config.namespaces().getFirst().trustOnDisk().crl()).isEmpty();
+        assertThat(config.ownSettings()
+                        .get(config.namespaces().getFirst().name())
+                        .allowsDiscoveryWithoutToken())
                 .isFalse();
         assertThat(config.get(Setting.MAX_CONNECTION_AGE)).isEqualTo(Duration.ofHours(1));
         assertThat(config.get(Setting.TLS_MIN_VERSION)).isEqualTo("1.2");
@@ -373,7 +375,7 @@ class ConfigReaderTest {
     @Test
     void jwksUrl_mustUseHttps() throws IOException {
         GatewayConfig config = read(MINIMAL.replace("alpha/jwks.json", "https://keys.example.org/jwks"));
-        assertThat(config.namespaces().get(0).trustOnDisk().jwksUrl())
+        assertThat(config.namespaces().getFirst().trustOnDisk().jwksUrl())
                 .hasValue(URI.create("https://keys.example.org/jwks"));
         assertThatThrownBy(() -> read(MINIMAL.replace("alpha/jwks.json", "http://keys.example.org/jwks")))
                 .isInstanceOf(ConfigException.class)
@@ -384,7 +386,7 @@ class ConfigReaderTest {
     void jwksCa_isAllowedOnlyWithAnHttpsUrl() throws IOException {
         String https = MINIMAL.replace("alpha/jwks.json", "https://keys.example.org/jwks");
         NamespaceConfig namespace =
-                read(https + "    jwks-ca: keys/ca.pem\n").namespaces().get(0);
+                read(https + "    jwks-ca: keys/ca.pem\n").namespaces().getFirst();
         assertThat(namespace.paths()).containsEntry("jwks-ca", dir.resolve("keys/ca.pem"));
         assertThat(namespace.files()).containsExactly(dir.resolve("alpha/ca.pem"), dir.resolve("keys/ca.pem"));
         assertThatThrownBy(() -> read(MINIMAL + "    jwks-ca: keys/ca.pem\n"))
@@ -395,11 +397,11 @@ class ConfigReaderTest {
 
     @Test
     void rsaAlgorithm_isConfigurable() throws IOException {
-        assertThat(read(MINIMAL).namespaces().get(0).trustOnDisk().rsaAlgorithm())
+        assertThat(read(MINIMAL).namespaces().getFirst().trustOnDisk().rsaAlgorithm())
                 .isEqualTo("RS256");
         assertThat(read(MINIMAL + "    jwks-rsa-algorithm: PS512\n")
                         .namespaces()
-                        .get(0)
+                        .getFirst()
                         .trustOnDisk()
                         .rsaAlgorithm())
                 .isEqualTo("PS512");
@@ -413,7 +415,7 @@ class ConfigReaderTest {
         String withoutIssuer = MINIMAL.replace("    issuer: https://issuer.example.org\n", "");
         assertThat(read(withoutIssuer + "    require-token-binding: false\n")
                         .namespaces()
-                        .get(0)
+                        .getFirst()
                         .trustOnDisk()
                         .issuer())
                 .isEmpty();

@@ -21,7 +21,7 @@ public final class TestQuotas {
     }
 
     public static NamespaceQuotas withConnections(Set<NamespaceName> namespaces, int limit) {
-        return of(Maps.toMap(namespaces, name -> TestSettings.DEFAULTS.with(Setting.QUOTA_CONNECTIONS, limit)));
+        return of(Maps.toMap(namespaces, _ -> TestSettings.DEFAULTS.with(Setting.QUOTA_CONNECTIONS, limit)));
     }
 
     /** Replaces the derived limits on calls, so that a test can reach them with a few calls. */

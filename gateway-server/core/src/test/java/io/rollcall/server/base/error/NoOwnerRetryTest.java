@@ -40,7 +40,7 @@ class NoOwnerRetryTest {
         for (int i = 0; i < 10_001; i++) {
             assertThat(retry.scheduleRetry(NOT_OWNER, deadline, () -> {})).isTrue();
         }
-        assertThat(delays.get(0)).isEqualTo(Duration.ofMillis(50));
+        assertThat(delays.getFirst()).isEqualTo(Duration.ofMillis(50));
         assertThat(delays.get(10_000)).isEqualTo(Duration.ofMillis(1_050));
         attempts.forEach(Runnable::run);
         assertThat(retry.scheduleRetry(NOT_OWNER, deadline, () -> {})).isTrue();

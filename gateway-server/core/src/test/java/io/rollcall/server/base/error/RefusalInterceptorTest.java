@@ -65,14 +65,14 @@ class RefusalInterceptorTest {
             ServerCallHandler<HeartbeatRequest, HeartbeatResponse> service) {
         return new RefusalInterceptor(
                         () -> 0xCAFEL << 32,
-                        new RefusalThrottle(connection -> "", () -> 0, (task, after) -> delayed.add(task)),
-                        (connection, method, refusal) -> refusals.add(method + " " + refusal.refusal()),
+                        new RefusalThrottle(_ -> "", () -> 0, (task, _) -> delayed.add(task)),
+                        (_, method, refusal) -> refusals.add(method + " " + refusal.refusal()),
                         replyBudget)
                 .interceptCall(call, new Metadata(), service);
     }
 
     private String reason() throws Exception {
-        return StatusProto.fromStatusAndTrailers(call.closes.get(0), call.trailers.get(0))
+        return StatusProto.fromStatusAndTrailers(call.closes.getFirst(), call.trailers.getFirst())
                 .getDetails(0)
                 .unpack(com.google.rpc.ErrorInfo.class)
                 .getReason();
@@ -80,7 +80,7 @@ class RefusalInterceptorTest {
 
     @Test
     void aRefusalAtTheStart_closesTheCall_andLaterCallbacksAreIgnored() throws Exception {
-        var listener = start((started, headers) -> {
+        var listener = start((_, _) -> {
             throw Refusal.TOKEN_MISSING.because("expected a token");
         });
         listener.onMessage(HeartbeatRequest.getDefaultInstance());
@@ -96,7 +96,7 @@ class RefusalInterceptorTest {
     }
 
     private ServerCall.Listener<HeartbeatRequest> failing(RuntimeException thrown) {
-        return start((started, headers) -> new ServerCall.Listener<>() {
+        return start((started, _) -> new ServerCall.Listener<>() {
             @Override
             public void onMessage(HeartbeatRequest message) {
                 events.add("message");
@@ -150,7 +150,7 @@ class RefusalInterceptorTest {
      */
     @Test
     void anError_isAnIncident_wheneverItIsThrown() throws Exception {
-        start((started, headers) -> {
+        start((_, _) -> {
             throw new StackOverflowError("deep");
         });
         assertThat(reason()).isEqualTo("INTERNAL");
@@ -159,7 +159,7 @@ class RefusalInterceptorTest {
 
     @Test
     void anErrorInACallback_isAnIncident() throws Exception {
-        var listener = start((started, headers) -> new ServerCall.Listener<>() {
+        var listener = start((_, _) -> new ServerCall.Listener<>() {
             @Override
             public void onHalfClose() {
                 throw new LinkageError("SELECT secret");
@@ -167,12 +167,12 @@ class RefusalInterceptorTest {
         });
         listener.onHalfClose();
         assertThat(reason()).isEqualTo("INTERNAL");
-        assertThat(call.closes.get(0).getDescription()).doesNotContain("SELECT");
+        assertThat(call.closes.getFirst().getDescription()).doesNotContain("SELECT");
     }
 
     @Test
     void exhaustedDirectMemory_failsOnlyTheCall() throws Exception {
-        start((started, headers) -> {
+        start((_, _) -> {
             throw new OutOfMemoryError("Cannot reserve 4194304 bytes of direct buffer memory (allocated: 1, limit: 2)");
         });
         assertThat(call.closes).extracting(Status::getCode).containsExactly(Status.Code.RESOURCE_EXHAUSTED);
@@ -186,10 +186,10 @@ class RefusalInterceptorTest {
      */
     @Test
     void aReplyOverTheMemoryBudget_isNotSent() throws Exception {
-        replyBudget = reply -> {
+        replyBudget = _ -> {
             throw new OutOfMemoryError("Cannot reserve 4194304 bytes of direct buffer memory (allocated: 1, limit: 2)");
         };
-        var listener = start((started, headers) -> new ServerCall.Listener<>() {
+        var listener = start((started, _) -> new ServerCall.Listener<>() {
             @Override
             public void onHalfClose() {
                 started.sendMessage(HeartbeatResponse.getDefaultInstance());
@@ -202,7 +202,7 @@ class RefusalInterceptorTest {
 
     @Test
     void anErrorSentToTheObserver_isTreatedAsIfThrown() throws Exception {
-        start((started, headers) -> {
+        start((started, _) -> {
             started.close(Status.fromThrowable(Refusal.STORE_UNAVAILABLE.because("try again")), new Metadata());
             started.close(Status.OK, new Metadata());
             return new ServerCall.Listener<>() {};
@@ -215,7 +215,7 @@ class RefusalInterceptorTest {
 
     @Test
     void aNormalReplyAndStatus_areSentUnchanged() {
-        start((started, headers) -> {
+        start((started, _) -> {
             started.sendMessage(HeartbeatResponse.getDefaultInstance());
             started.close(Status.OK, new Metadata());
             throw new IllegalStateException("thrown after close");

@@ -28,7 +28,7 @@ class RefusalThrottleTest {
     private final RefusalThrottle throttle = new RefusalThrottle(
             connection -> String.valueOf(connection.get(TENANT)),
             ticker,
-            (task, after) -> delaysMillis.add(TimeUnit.NANOSECONDS.toMillis(after)));
+            (_, after) -> delaysMillis.add(TimeUnit.NANOSECONDS.toMillis(after)));
     private int sent;
 
     private void refuse(Attributes connection, int times) {
@@ -121,7 +121,7 @@ class RefusalThrottleTest {
 
     @Test
     void duringShutdown_refusalsAreSentImmediately() {
-        RefusalThrottle closing = new RefusalThrottle(connection -> "", ticker, (task, after) -> {
+        RefusalThrottle closing = new RefusalThrottle(_ -> "", ticker, (_, _) -> {
             throw new RejectedExecutionException();
         });
         for (int i = 0; i < RefusalThrottle.BURST + 10; i++) {

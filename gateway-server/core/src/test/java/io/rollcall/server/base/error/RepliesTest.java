@@ -36,7 +36,7 @@ class RepliesTest {
 
     @Test
     void aResult_isSent() {
-        Replies.send(caller, CompletableFuture.completedFuture(7), value -> "seven");
+        Replies.send(caller, CompletableFuture.completedFuture(7), _ -> "seven");
         assertThat(received).containsExactly("seven", "completed");
     }
 
@@ -48,7 +48,7 @@ class RepliesTest {
         fails = true;
         sendError = new OutOfMemoryError("Cannot reserve 4194304 bytes of direct buffer memory");
         CompletableFuture<Integer> later = new CompletableFuture<>();
-        Replies.send(caller, later, value -> "seven");
+        Replies.send(caller, later, _ -> "seven");
         later.complete(7);
         assertThat(received).containsExactly(sendError);
     }
@@ -56,7 +56,7 @@ class RepliesTest {
     @Test
     void anErrorWhileBuildingTheReply_failsTheCall() {
         Error bug = new StackOverflowError("simulated bug");
-        Replies.send(caller, CompletableFuture.completedFuture(7), value -> {
+        Replies.send(caller, CompletableFuture.completedFuture(7), _ -> {
             throw bug;
         });
         assertThat(received).containsExactly(bug);

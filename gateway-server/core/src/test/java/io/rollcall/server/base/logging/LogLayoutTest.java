@@ -54,7 +54,7 @@ class LogLayoutTest {
         }
 
         assertThat(logged.list).hasSize(1);
-        assertIsOneEntry(encode(logged.list.get(0)));
+        assertIsOneEntry(encode(logged.list.getFirst()));
     }
 
     private static String encode(ILoggingEvent event) {

@@ -45,7 +45,7 @@ class ReloaderTest {
     private Path dir;
 
     private final TestClock clock = new TestClock(NOW);
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private final TestReloader.RecordingListener listener = new TestReloader.RecordingListener();
     private final ReloadReports reports = new ReloadReports(alarms, listener);
     private final List<String> calls = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.io.OutputStream;
 public final class FakeProcessExit implements AutoCloseable {
 
     public FakeProcessExit(Runnable onExit) {
-        OutOfMemory.arm(new OutOfMemory(OutputStream.nullOutputStream(), code -> onExit.run()));
+        OutOfMemory.arm(new OutOfMemory(OutputStream.nullOutputStream(), _ -> onExit.run()));
     }
 
     @Override

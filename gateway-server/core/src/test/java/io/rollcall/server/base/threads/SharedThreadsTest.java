@@ -115,7 +115,7 @@ class SharedThreadsTest {
         try (Closing<WatchedThreadPool> pool = new Closing<>(new WatchedThreadPool("pool", 1, watchdog))) {
             pool.executor.execute(() -> put(threads, Thread.currentThread()));
             Thread first = threads.take();
-            first.setUncaughtExceptionHandler((thread, thrown) -> {});
+            first.setUncaughtExceptionHandler((_, _) -> {});
             pool.executor.execute(() -> {
                 throw new LinkageError("injected failure");
             });

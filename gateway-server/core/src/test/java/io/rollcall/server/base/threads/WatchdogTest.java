@@ -162,7 +162,7 @@ class WatchdogTest {
     @Test
     void theProcessExits_evenIfTheListenerNeverRuns() {
         Watchdog withBlockedListener =
-                new Watchdog(1, (culprit, problem) -> reports.add(problem), task -> {}, () -> exits.add("exit"));
+                new Watchdog(1, (_, problem) -> reports.add(problem), _ -> {}, () -> exits.add("exit"));
         withBlockedListener.watch(loop);
         for (int i = 0; i < 1 + Watchdog.GRACE_TICKS; i++) {
             withBlockedListener.tick();
@@ -181,7 +181,7 @@ class WatchdogTest {
 
     @Test
     void aLimitOfZero_isRejected() {
-        assertThatThrownBy(() -> new Watchdog(0, (culprit, problem) -> {}, Runnable::run, () -> {}))
+        assertThatThrownBy(() -> new Watchdog(0, (_, _) -> {}, Runnable::run, () -> {}))
                 .hasMessage("watchdog limit: 0 ticks (expected: 1 or more)");
     }
 }

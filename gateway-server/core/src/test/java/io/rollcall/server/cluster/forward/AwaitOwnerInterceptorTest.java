@@ -93,14 +93,14 @@ class AwaitOwnerInterceptorTest {
     }
 
     private ServerCall.Listener<RemoveNodeRequest> call() throws Exception {
-        AwaitOwnerInterceptor interceptor = new AwaitOwnerInterceptor(retryPolicy.retry(), (connection, identity) -> {
+        AwaitOwnerInterceptor interceptor = new AwaitOwnerInterceptor(retryPolicy.retry(), (_, _) -> {
             if (isRevoked) {
                 throw Refusal.CREDENTIAL_REVOKED.because("revoked");
             }
         });
         ServerCall.Listener<RemoveNodeRequest> listener = Context.current()
                 .withValue(CurrentCall.KEY, CallIdentity.GATEWAY)
-                .call(() -> interceptor.interceptCall(call, new Metadata(), (started, headers) -> service(started)));
+                .call(() -> interceptor.interceptCall(call, new Metadata(), (started, _) -> service(started)));
         listener.onMessage(REQUEST);
         listener.onHalfClose();
         return listener;
@@ -112,7 +112,7 @@ class AwaitOwnerInterceptorTest {
     }
 
     private Refusal refusal() {
-        return ((RefusedException) closeStatuses.get(0).getCause()).refusal();
+        return ((RefusedException) closeStatuses.getFirst().getCause()).refusal();
     }
 
     @Test

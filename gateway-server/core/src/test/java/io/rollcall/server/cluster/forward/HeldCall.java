@@ -26,7 +26,7 @@ public final class HeldCall<R> extends ServerCall<HeartbeatRequest, HeartbeatRes
         Context.current()
                 .withValue(CurrentCall.KEY, CallIdentity.GATEWAY)
                 .run(() -> interceptor
-                        .interceptCall(call, new Metadata(), (attempt, headers) -> {
+                        .interceptCall(call, new Metadata(), (attempt, _) -> {
                             service.get().whenComplete((value, failure) -> {
                                 if (failure == null) {
                                     call.result.complete(value);

@@ -33,7 +33,7 @@ class ServedNamespaceInterceptorTest {
         Callable<ServerCall.Listener<Object>> write = Context.current()
                 .withValue(CurrentCall.KEY, NODE)
                 .wrap(() -> new ServedNamespaceInterceptor(registry)
-                        .interceptCall(null, new Metadata(), (call, headers) -> service));
+                        .interceptCall(null, new Metadata(), (_, _) -> service));
 
         assertThatThrownBy(write::call)
                 .isInstanceOfSatisfying(

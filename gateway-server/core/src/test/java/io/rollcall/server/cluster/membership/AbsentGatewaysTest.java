@@ -25,7 +25,7 @@ class AbsentGatewaysTest {
     private final ReliableEtcd etcd = new ReliableEtcd();
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final TestClock clock = new TestClock(Instant.parse("2026-01-01T00:00:00Z"));
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private final Membership membership = new Membership(keys, "a", () -> 0);
     private final AbsentGateways absent = new AbsentGateways(etcd, keys, membership, alarms, clock);
     private StartedGateway self;

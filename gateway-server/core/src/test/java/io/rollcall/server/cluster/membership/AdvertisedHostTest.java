@@ -215,8 +215,8 @@ class AdvertisedHostTest {
     void aLeaseIsNotRevoked_ifOneAddressRefusesConnectionsAndAnotherTimesOut() throws IOException {
         network.withName("two-addresses", "127.0.0.2", "127.0.0.1");
         try (ServerSocket peerPort = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-                Socket first = new Socket(peerPort.getInetAddress(), peerPort.getLocalPort());
-                Socket second = new Socket(peerPort.getInetAddress(), peerPort.getLocalPort())) {
+                Socket _ = new Socket(peerPort.getInetAddress(), peerPort.getLocalPort());
+                Socket _ = new Socket(peerPort.getInetAddress(), peerPort.getLocalPort())) {
             HostPort address = new HostPort("two-addresses", peerPort.getLocalPort());
             publish(address.toString(), Duration.ofMinutes(1));
             new PeerFailureDetector(etcd, membership, () -> Set.of("b"), network, Runnable::run)

@@ -124,7 +124,7 @@ class FormatFenceTest {
 
     /** Writes the record of a gateway of the first release. */
     private void register() throws IOException {
-        String line = StoredFixtures.lines(StoredFixtures.formats().get(0), "cluster.txt").stream()
+        String line = StoredFixtures.lines(StoredFixtures.formats().getFirst(), "cluster.txt").stream()
                 .filter(fixture -> fixture.startsWith("gateway "))
                 .findFirst()
                 .orElseThrow();

@@ -117,7 +117,8 @@ class GatewayIdLockTest {
 
         assertThatThrownBy(() -> new Process("second")).hasMessageContaining(IN_USE);
 
-        assertThat(publishedLease()).isEqualTo(running.get(0).lease.current().id());
+        assertThat(publishedLease())
+                .isEqualTo(running.getFirst().lease.current().id());
     }
 
     @Test

@@ -255,7 +255,7 @@ final class ClusterSimulation {
         if (fit.isEmpty() || fit.size() == GATEWAYS) {
             return;
         }
-        Gateway edge = fit.get(0);
+        Gateway edge = fit.getFirst();
         long before = truth.isEmpty() ? 0 : truth.lastKey();
         CompletableFuture<?> write = CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
         for (int i = 0; i < MAX_RECOVERY_STEPS; i++) {
@@ -621,7 +621,7 @@ final class ClusterSimulation {
                 try {
                     running.cluster.store.close();
                     end(running);
-                } catch (Killed e) {
+                } catch (Killed _) {
                     logEvent(this + " is killed during shutdown");
                 } finally {
                     isBusy = false;
@@ -757,7 +757,7 @@ final class ClusterSimulation {
                 List<Event> events = etcd.since(prefix, next);
                 List<Event> delivered = events.subList(0, Math.min(maxEvents, events.size()));
                 if (!delivered.isEmpty()) {
-                    long last = delivered.get(delivered.size() - 1).getKv().getModRevision();
+                    long last = delivered.getLast().getKv().getModRevision();
                     // If some events of the last delivered revision may still be undelivered, start the next delivery
                     // at that same revision. Occasionally repeat the revision even if it is complete, to simulate
                     // duplicate events.
@@ -930,7 +930,7 @@ final class ClusterSimulation {
             } else if (!target.isBusy) {
                 try {
                     sendRequest(process);
-                } catch (Killed e) {
+                } catch (Killed _) {
                     switchGateway();
                 }
             }
@@ -1001,12 +1001,11 @@ final class ClusterSimulation {
          */
         private <R> CompletableFuture<R> forward(
                 Gateway.Process edge, Function<Gateway.Process, CompletableFuture<R>> request) {
-            AwaitOwnerInterceptor interceptor =
-                    new AwaitOwnerInterceptor(edge.retryPolicy.retry(), (connection, identity) -> {
-                        if (now < revokedUntil) {
-                            throw Refusal.CREDENTIAL_REVOKED.because("in a simulation");
-                        }
-                    });
+            AwaitOwnerInterceptor interceptor = new AwaitOwnerInterceptor(edge.retryPolicy.retry(), (_, _) -> {
+                if (now < revokedUntil) {
+                    throw Refusal.CREDENTIAL_REVOKED.because("in a simulation");
+                }
+            });
             return HeldCall.through(interceptor, () -> {
                 require(
                         now >= revokedUntil,

@@ -53,7 +53,7 @@ final class FreshnessChecker {
                 && peer.age().isZero()
                 && now - firstMissing.getValue() > ReplicaFreshness.STALE_AFTER.toNanos() * DRIFT;
         if (isConfirmedAtPeer) {
-            long reportedAt = firstReportAt.computeIfAbsent(new Report(freshness, revision), report -> now);
+            long reportedAt = firstReportAt.computeIfAbsent(new Report(freshness, revision), _ -> now);
             require.accept(
                     now - reportedAt <= ReplicaFreshness.CATCH_UP_TIME.toNanos() * DRIFT || freshness.isBehind(),
                     "R2: a gateway serves although a peer is ahead");

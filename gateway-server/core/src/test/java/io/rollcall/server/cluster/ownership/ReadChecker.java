@@ -33,7 +33,7 @@ final class ReadChecker {
         CompletableFuture<R> relayed = edge == owner
                 ? reply
                 : reply.thenCompose(result ->
-                        edge.barrier().beforeAnswering(owner.state().revision()).thenApply(hasCaughtUp -> result));
+                        edge.barrier().beforeAnswering(owner.state().revision()).thenApply(_ -> result));
         return relayed.thenApply(result -> {
             long revision = result instanceof RegisterNode.Registration registration
                     ? registration.state().revision()
@@ -52,7 +52,7 @@ final class ReadChecker {
         check(edge, position, position, "node " + node + " has seen")
                 .thenAccept(revision -> seen.merge(node, revision, Math::max));
         if (withLostPosition) {
-            check(edge, Long.MAX_VALUE, storedRevision.getAsLong(), "etcd had").thenAccept(revision -> {});
+            check(edge, Long.MAX_VALUE, storedRevision.getAsLong(), "etcd had").thenAccept(_ -> {});
         }
     }
 

@@ -48,8 +48,7 @@ final class SimulatedDisk {
     AuditSink onDisk(AuditSink log) {
         hangingWrites.clear();
         hasWriteFailed = false;
-        return new TimeLimitedAuditSink(
-                new FailingSink(log), this::write, Duration.ZERO, timeout -> hasWriteFailed = true);
+        return new TimeLimitedAuditSink(new FailingSink(log), this::write, Duration.ZERO, _ -> hasWriteFailed = true);
     }
 
     private void write(Runnable write) {

@@ -117,13 +117,13 @@ class PeerEndpointTest {
                 List.of(
                         new RefusalInterceptor(
                                 RandomGenerator.getDefault(),
-                                new RefusalThrottle(connection -> "", System::nanoTime, timer),
+                                new RefusalThrottle(_ -> "", System::nanoTime, timer),
                                 RefusalListener.NOOP,
                                 ReplyBudget.UNLIMITED),
                         gateways,
                         new GatewayIdCheck("b", () -> {})),
                 List.of(ServerInterceptors.intercept(
-                        new EchoService(), new ForwardedCallerInterceptor((holder, serial) -> false))));
+                        new EchoService(), new ForwardedCallerInterceptor((_, _) -> false))));
     }
 
     @AfterEach
@@ -298,7 +298,7 @@ class PeerEndpointTest {
                         directory.resolve("gateway/peer/key.pem"),
                         Instant.now())
                 .chain()
-                .get(0);
+                .getFirst();
         Files.writeString(directory.resolve("crl.pem"), TestCrls.of(certs.serverIssuer(), serverCertificate));
         tls.reload();
         tls.sweep();
@@ -314,7 +314,7 @@ class PeerEndpointTest {
         tls.reload();
 
         PeerTrust restarted = new PeerTrust(config, Clock.systemUTC());
-        Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+        Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
         restarted.updateAlarms(alarms);
         assertThat(alarms.all())
                 .singleElement()

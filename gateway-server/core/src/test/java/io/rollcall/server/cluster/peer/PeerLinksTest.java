@@ -83,12 +83,12 @@ class PeerLinksTest implements PeerLinks.Peers {
                 .start();
         NettyChannelBuilder channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", peer.getPort()).usePlaintext();
-        try (PeerLinks peers = new PeerLinks(this, to -> channel.build(), new TestTicker())) {
+        try (PeerLinks peers = new PeerLinks(this, _ -> channel.build(), new TestTicker())) {
             for (boolean expected : List.of(true, false)) {
                 hasBacklog.set(expected);
                 await().until(() -> {
                     peers.checkPeers();
-                    return peers.all().get(0).heartbeats().hasHandshakeBacklog() == expected;
+                    return peers.all().getFirst().heartbeats().hasHandshakeBacklog() == expected;
                 });
             }
         } finally {

@@ -56,7 +56,7 @@ class OwnCertificatesTest {
     private Path dir;
 
     private final TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private Credential ca;
     private @Nullable TestReloader reloader;
 
@@ -111,7 +111,7 @@ class OwnCertificatesTest {
     private void load(Path certificate, Path key) {
         active = ServerCertificate.load(certificate, key, clock.instant())
                 .chain()
-                .get(0);
+                .getFirst();
     }
 
     /** A change takes two checks to be noticed, and the file that the gateway then writes takes two more. */
@@ -222,12 +222,7 @@ class OwnCertificatesTest {
         start(YAML);
         assertThat(active.getNotAfter()).isEqualTo(ca.certificate().getNotAfter());
         FileExpiry expiry = new FileExpiry(
-                write(YAML).read(),
-                new TrustPolicies((namespace, certificate) -> false),
-                List::of,
-                List::of,
-                alarms,
-                clock);
+                write(YAML).read(), new TrustPolicies((_, _) -> false), List::of, List::of, alarms, clock);
         assertThat(expiry.current()).extracting(ExpiringFile::setting).containsExactly("tls-ca");
         assertThat(alarms.all())
                 .singleElement()

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class FreshnessMonitorTest {
     private final TestTicker clock = new TestTicker();
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
     private boolean isReachable = true;
     private boolean isReplicating = true;
     private final ReliableEtcd etcd = new ReliableEtcd() {
@@ -62,7 +62,7 @@ class FreshnessMonitorTest {
     @Test
     void r2_aWatchThatDeliversNothing_raisesTheLagAlarm() throws IOException {
         EtcdRecordStore store = StoreInternals.recordStore(etcd, keys, freshness);
-        store.all(Kind.ACCOUNT, (key, json) -> {});
+        store.all(Kind.ACCOUNT, (_, _) -> {});
         assertThat(store.commit(List.of(new RecordStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
                 .isTrue();
         assertThat(alarmsAfter(ReplicaFreshness.STALE_AFTER.plusSeconds(1))).isEmpty();

@@ -69,7 +69,7 @@ class SeenStateSaverTest {
                 gateway.store, new DiscardingAuditSink(), List.of(ALPHA), List.of(), () -> etcd.now);
         long before = etcd.etcd.revision();
         gateway.tick();
-        watches.get(0).changed(etcd.etcd.since(keys.watched(), before + 1));
+        watches.getFirst().changed(etcd.etcd.since(keys.watched(), before + 1));
         registry.turn();
         new SeenStateSaver(gateway.store, timer).start();
         timer.shutdown();

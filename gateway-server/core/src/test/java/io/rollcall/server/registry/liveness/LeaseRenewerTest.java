@@ -35,9 +35,9 @@ class LeaseRenewerTest {
             ConcurrentHashMap.newKeySet());
     private final LeaseRenewer renewer = new LeaseRenewer(
             leases,
-            (namespace, node, incarnation) -> CompletableFuture.completedFuture(Optional.of(remoteSession)),
+            (_, _, _) -> CompletableFuture.completedFuture(Optional.of(remoteSession)),
             Runnable::run,
-            (name, session) -> {});
+            (_, _) -> {});
 
     @BeforeEach
     void setUp() {

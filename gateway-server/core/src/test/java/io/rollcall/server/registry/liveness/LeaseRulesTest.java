@@ -44,7 +44,7 @@ class LeaseRulesTest {
     // GatewayPauses treats a late call to tick() as a gateway pause, and these tests never call tick(). A tick period
     // of one hour ensures that no pause is detected.
     private final GatewayPauses pauses = new GatewayPauses(this::nanos, Duration.ofHours(1), Duration.ofHours(1));
-    private final LeaseRules rules = new LeaseRules(SETTINGS.leases(namespace -> Optional.empty()), pauses);
+    private final LeaseRules rules = new LeaseRules(SETTINGS.leases(_ -> Optional.empty()), pauses);
 
     @Test
     void aLease_isNearlyOverdue_oneHeartbeatIntervalBeforeItsTimeout() {
@@ -69,7 +69,7 @@ class LeaseRulesTest {
                     for (boolean isSealed : new boolean[] {false, true}) {
                         lease = agedLease(status, ageSeconds, isBroken);
                         if (isSealed) {
-                            lease.sealIf(renewedAt -> true);
+                            lease.sealIf(_ -> true);
                         }
                         boolean canSkip = rules.canSkip(lease, ticker.read());
                         skippable += canSkip ? 1 : 0;
@@ -97,7 +97,7 @@ class LeaseRulesTest {
     private Lease agedLease(NodeStatus status, int ageSeconds, boolean isBroken) {
         Lease aged = new Lease(NODE_1, ticker.read(), TestSettings.TIMING, ConcurrentHashMap.newKeySet());
         if (status == NodeStatus.SUSPECTED) {
-            aged.suspectIf(renewedAt -> true);
+            aged.suspectIf(_ -> true);
             aged.setSuspected(true);
             ticker.advance(Duration.ofSeconds(1));
             aged.renew(ticker.read());
@@ -113,7 +113,7 @@ class LeaseRulesTest {
 
     @Test
     void t1_aSuspectedNodeThatRenews_recovers_unlessItMissesHeartbeatsAgain() {
-        assertThat(lease.suspectIf(renewedAt -> true)).isTrue();
+        assertThat(lease.suspectIf(_ -> true)).isTrue();
         ticker.advance(Duration.ofSeconds(30));
         lease.renew(ticker.read());
         ticker.advance(Duration.ofSeconds(25));

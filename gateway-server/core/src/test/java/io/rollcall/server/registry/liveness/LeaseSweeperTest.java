@@ -646,7 +646,7 @@ class LeaseSweeperTest {
     void aLeaseLeftSealed_isUnsealedByTheNextSweep() {
         sweepAfter(Duration.ofSeconds(20));
         Lease lease = leases.find(ALPHA).find(NODE_1, 11);
-        assertThat(lease.sealIf(heartbeat -> true)).isTrue();
+        assertThat(lease.sealIf(_ -> true)).isTrue();
         CompletableFuture<Boolean> heartbeat = TestLease.renew(leases, ALPHA, NODE_1, 11);
         sweepAfter(Duration.ofSeconds(1));
         assertThat(heartbeat.join()).isTrue();
@@ -660,7 +660,7 @@ class LeaseSweeperTest {
         int before = store.batches().size();
         CompletableFuture<Integer> suspectedBefore = registry.of(BETA)
                 .submit(Registrations.command(1, 1))
-                .thenApply(registered -> registry.of(ALPHA).state().suspected());
+                .thenApply(_ -> registry.of(ALPHA).state().suspected());
         store.releaseHeldCommit();
         assertThat(suspectedBefore.join()).isLessThanOrEqualTo(2 * NamespaceSweep.MAX_BATCH_SIZE);
         await().untilAsserted(

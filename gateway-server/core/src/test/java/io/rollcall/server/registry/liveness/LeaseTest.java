@@ -128,7 +128,7 @@ class LeaseTest {
 
     @Test
     void d2_anUnsealedLease_resumesFromTheLatestWaitingHeartbeat() {
-        assertThat(lease.sealIf(renewedAt -> true)).isTrue();
+        assertThat(lease.sealIf(_ -> true)).isTrue();
         assertThat(lease.renew(11 * SECOND)).isEqualTo(RenewResult.PENDING);
         CompletableFuture<Boolean> first = lease.renewAsync(12 * SECOND);
         CompletableFuture<Boolean> second = lease.renewAsync(11 * SECOND);
@@ -148,7 +148,7 @@ class LeaseTest {
     @Test
     void d2_anUnsealedLeaseWithoutWaiters_resumesFromItsLastRenewal() {
         lease.renew(5 * SECOND);
-        assertThat(lease.sealIf(renewedAt -> true)).isTrue();
+        assertThat(lease.sealIf(_ -> true)).isTrue();
         lease.unseal();
         assertThat(lease.isRunning()).isTrue();
         assertThat(lease.lastRenewal()).isEqualTo(5 * SECOND);
@@ -157,11 +157,9 @@ class LeaseTest {
     @Test
     void t2_aSealedLeaseThatExpires_notifiesItsWaitersOnce() {
         assertThat(lease.isRunning()).isTrue();
-        assertThat(lease.sealIf(renewedAt -> true)).isTrue();
+        assertThat(lease.sealIf(_ -> true)).isTrue();
         assertThat(lease.isRunning()).isFalse();
-        assertThat(lease.sealIf(renewedAt -> true))
-                .as("the lease is already sealed")
-                .isFalse();
+        assertThat(lease.sealIf(_ -> true)).as("the lease is already sealed").isFalse();
         CompletableFuture<Boolean> waiting = lease.renewAsync(11 * SECOND);
         lease.end(12 * SECOND);
         lease.unseal();
@@ -178,7 +176,7 @@ class LeaseTest {
      */
     @Test
     void waitingHeartbeats_areBounded_andTheOldestIsRefused() {
-        lease.sealIf(renewedAt -> true);
+        lease.sealIf(_ -> true);
         CompletableFuture<Boolean> oldest = lease.renewAsync(1);
         List<CompletableFuture<Boolean>> rest = new ArrayList<>();
         for (int i = 0; i < Lease.MAX_WAITERS; i++) {

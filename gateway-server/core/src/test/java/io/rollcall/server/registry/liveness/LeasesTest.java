@@ -88,7 +88,7 @@ class LeasesTest {
     @Test
     void t2_aNewRegistration_revokesThePreviousLease_andNotifiesWaiters() {
         Lease before = lease(NODE_1, 11);
-        before.sealIf(renewedAt -> true);
+        before.sealIf(_ -> true);
         CompletableFuture<Boolean> waiting = renew(NODE_1, 11);
         alpha.register(1, 12);
         commit(changed(1));
@@ -101,7 +101,7 @@ class LeasesTest {
     @Test
     void t2_aRemoval_revokesTheLease_andNotifiesWaiters() {
         Lease before = lease(NODE_1, 11);
-        before.sealIf(renewedAt -> true);
+        before.sealIf(_ -> true);
         CompletableFuture<Boolean> waiting = renew(NODE_1, 11);
         commit(new Change.NodeRemoved(alpha.state().revision() + 1, NODE_1, Optional.empty()));
         assertThat(before.hasEnded()).isTrue();

@@ -11,8 +11,7 @@ public final class ManualSweeper {
     private final LeaseSweeper sweeper;
 
     public ManualSweeper(Registry registry, Leases leases, Settings settings, Ticker ticker) {
-        sweeper = new LeaseSweeper(
-                registry, leases, settings.leases(namespace -> Optional.empty()), ticker, Clock.systemUTC());
+        sweeper = new LeaseSweeper(registry, leases, settings.leases(_ -> Optional.empty()), ticker, Clock.systemUTC());
     }
 
     public void sweep() {

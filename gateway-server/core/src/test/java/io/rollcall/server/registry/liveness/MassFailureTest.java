@@ -51,8 +51,7 @@ class MassFailureTest {
                 List.of(leases),
                 Clock.systemUTC(),
                 System::nanoTime);
-        sweeper = new LeaseSweeper(
-                registry, leases, SETTINGS.leases(namespace -> Optional.empty()), ticker, Clock.systemUTC());
+        sweeper = new LeaseSweeper(registry, leases, SETTINGS.leases(_ -> Optional.empty()), ticker, Clock.systemUTC());
         for (int node = 1; node <= 40; node++) {
             Registrations.register(registry.of(ALPHA), node, node);
         }
@@ -153,7 +152,7 @@ class MassFailureTest {
                 registry,
                 leases,
                 SETTINGS.with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(30))
-                        .leases(namespace -> Optional.empty()),
+                        .leases(_ -> Optional.empty()),
                 ticker,
                 Clock.systemUTC());
         runSeconds(60, 13);

@@ -21,7 +21,7 @@ public final class TestLease {
 
     /** Returns a renewer for a gateway without peers, which delivers deferred outcomes on the completing thread. */
     public static LeaseRenewer renewer(Leases leases) {
-        return new LeaseRenewer(leases, RemoteLeases.NONE, Runnable::run, (name, session) -> {});
+        return new LeaseRenewer(leases, RemoteLeases.NONE, Runnable::run, (_, _) -> {});
     }
 
     /** Sends a heartbeat, and returns a future with whether the lease was renewed. */
@@ -39,7 +39,7 @@ public final class TestLease {
     }
 
     public void seal() {
-        lease.sealIf(renewedAt -> true);
+        lease.sealIf(_ -> true);
     }
 
     public void unseal() {

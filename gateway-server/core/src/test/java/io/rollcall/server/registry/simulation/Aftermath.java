@@ -167,7 +167,7 @@ final class Aftermath {
             node.session.step();
             gateway.deliverAll();
             if (node.session.isRegistered) {
-                Duration since = registeredAt.computeIfAbsent(node.session.incarnation, first -> now);
+                Duration since = registeredAt.computeIfAbsent(node.session.incarnation, _ -> now);
                 node.session.hasWaited = now.minus(since).compareTo(TIMEOUT) >= 0;
             }
             node.requestEpoch(running, checker);
@@ -181,7 +181,7 @@ final class Aftermath {
             if (running.stream().anyMatch(it -> it.session.renews(session))) {
                 renewedAt.put(session, now);
             }
-            Duration age = now.minus(renewedAt.computeIfAbsent(session, first -> now));
+            Duration age = now.minus(renewedAt.computeIfAbsent(session, _ -> now));
             if (age.compareTo(TIMEOUT.dividedBy(2)) >= 0) {
                 LeaseVerdict.Kind kind =
                         age.compareTo(TIMEOUT) < 0 ? LeaseVerdict.Kind.SUSPECT : LeaseVerdict.Kind.EXPIRE;

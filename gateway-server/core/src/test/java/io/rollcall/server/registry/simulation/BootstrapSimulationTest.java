@@ -210,7 +210,7 @@ class BootstrapSimulationTest {
                     case 0, 1 -> {
                         member.session.step();
                         gateway.closed.stream()
-                                .filter(closed -> random.nextInt(8) == 0)
+                                .filter(_ -> random.nextInt(8) == 0)
                                 .forEach(ClosedMember::step);
                     }
                     case 2, 3, 4 -> {
@@ -285,7 +285,7 @@ class BootstrapSimulationTest {
         private void startNextRun(SimulatedMember member) {
             RemoveNode removal =
                     new RemoveNode(member.id, member.session.incarnation, RemoveNode.Kind.STOP, "", Instant.EPOCH);
-            gateway.call(() -> gateway.commit(removal), reply -> {}, refusal -> {});
+            gateway.call(() -> gateway.commit(removal), _ -> {}, _ -> {});
             restart(member, true);
             members.get(member.id.value()).session.run = Integer.toString(runOf(member) + 1);
         }
@@ -313,7 +313,7 @@ class BootstrapSimulationTest {
                 gateway.commit(
                         new RemoveNode(member.id, 0, RemoveNode.Kind.REVOCATION, "", Instant.EPOCH)); // A revocation
             } else if (kind < 31) {
-                expireIf(member, node -> true);
+                expireIf(member, _ -> true);
             } else if (kind < 33) {
                 member.session.isDismissed |= gateway.state.live(member.id).isPresent();
                 gateway.commit(new RemoveNode(member.id, 0, RemoveNode.Kind.EVICTION, "", Instant.EPOCH));
@@ -332,7 +332,7 @@ class BootstrapSimulationTest {
                 member.session.isCutOff = !member.session.isCutOff;
                 member.session.isPaused = member.session.isCutOff && kind >= 56;
                 member.session.queuedConnections = 0;
-                expireIf(member, node -> member.session.isCutOff);
+                expireIf(member, _ -> member.session.isCutOff);
             } else if (kind < 52) {
                 member.session.isIsolated = !member.session.isIsolated;
             } else {

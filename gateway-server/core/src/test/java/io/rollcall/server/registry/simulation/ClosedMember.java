@@ -39,8 +39,8 @@ final class ClosedMember {
                             gateway.commit(new RemoveNode(id, number, RemoveNode.Kind.STOP, "", Instant.EPOCH)));
                     return gateway.state;
                 },
-                answered -> {},
-                refusal -> isSent = false);
+                _ -> {},
+                _ -> isSent = false);
     }
 
     /**

@@ -71,20 +71,19 @@ final class LegacyTrial {
 
     private void step(Process process) {
         if (!process.isRegistered) {
-            call(process, () -> register(process.id), reply -> process.isRegistered = true);
+            call(process, () -> register(process.id), _ -> process.isRegistered = true);
         } else if (random.nextInt(6) == 0) {
             ReportLeader report = new ReportLeader(process.id, 0, process.id, 0, Instant.EPOCH, false);
-            call(process, () -> gateway.commit(report), reply -> {});
+            call(process, () -> gateway.commit(report), _ -> {});
         } else {
-            call(process, () -> heartbeat(process.id), reply -> {});
+            call(process, () -> heartbeat(process.id), _ -> {});
         }
     }
 
     private <R> void call(Process process, Supplier<R> request, Consumer<R> onReply) {
         if (!process.isCalling) {
             process.isCalling = true;
-            gateway.call(
-                    request, onReply.andThen(reply -> process.isCalling = false), refusal -> process.isCalling = false);
+            gateway.call(request, onReply.andThen(_ -> process.isCalling = false), _ -> process.isCalling = false);
         }
     }
 

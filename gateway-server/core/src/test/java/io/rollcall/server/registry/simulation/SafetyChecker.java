@@ -122,7 +122,7 @@ final class SafetyChecker {
             isExempt |= hasJoinedAnother && gateway.registryId > 0;
             if (storage.hasBeenReady && !isExempt) {
                 require(
-                        served.computeIfAbsent(storage.epoch, epoch -> storage.cluster)
+                        served.computeIfAbsent(storage.epoch, _ -> storage.cluster)
                                 .equals(storage.cluster),
                         "B1: at most one cluster serves per epoch");
                 require(

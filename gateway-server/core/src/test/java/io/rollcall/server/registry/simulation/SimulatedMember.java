@@ -155,7 +155,7 @@ final class SimulatedMember {
                                     && !Waits.toProbe(wait).isEmpty())
                             .ifPresent(wait -> probe(wait, all, checker));
                 },
-                refusal -> isRequesting = false);
+                _ -> isRequesting = false);
     }
 
     /** Returns whether this node is listed as waiting, and can look up the process of the other. */
@@ -177,7 +177,7 @@ final class SimulatedMember {
                         member -> member.session().node(),
                         member -> member.session().incarnation().number()));
         ReportKilled report = new ReportKilled(id, session.incarnation, killed, Instant.EPOCH);
-        gateway.call(() -> gateway.commit(report), state -> {}, refusal -> {});
+        gateway.call(() -> gateway.commit(report), _ -> {}, _ -> {});
     }
 
     boolean runsIn(@Nullable NodeProcess process) {
@@ -193,7 +193,7 @@ final class SimulatedMember {
 
     void reportExit() {
         ReportExit report = new ReportExit(id, session.listedIncarnation, "", Instant.EPOCH);
-        gateway.call(() -> gateway.commit(report), state -> {}, refusal -> {});
+        gateway.call(() -> gateway.commit(report), _ -> {}, _ -> {});
     }
 
     /** While there are faults, the probes sometimes follow the rules of the first release, which reports no details. */
@@ -236,8 +236,7 @@ final class SimulatedMember {
     private void reportOwn(ExpiredMember member) {
         Map<NodeId, Long> own =
                 Map.of(member.session().node(), member.session().incarnation().number());
-        gateway.call(
-                () -> gateway.commit(new RecordProbes(id, Map.of(), own, Instant.EPOCH)), state -> {}, refusal -> {});
+        gateway.call(() -> gateway.commit(new RecordProbes(id, Map.of(), own, Instant.EPOCH)), _ -> {}, _ -> {});
     }
 
     private void reportReached(ExpiredMember member, SimulatedSession listener) {
@@ -254,8 +253,8 @@ final class SimulatedMember {
                                     .isPresent();
                     return gateway.commit(report);
                 },
-                state -> {},
-                refusal -> {});
+                _ -> {},
+                _ -> {});
     }
 
     private boolean isListedAsUnready() {
@@ -302,7 +301,7 @@ final class SimulatedMember {
                 Instant.EPOCH);
         gateway.call(
                 () -> checker.onReadyAccepted(gateway.commit(report), cluster),
-                state -> {
+                _ -> {
                     isReporting = false;
                     // An acknowledgment counts only for its own session, because a later one is still joining.
                     if (session.incarnation == report.incarnationNumber()) {

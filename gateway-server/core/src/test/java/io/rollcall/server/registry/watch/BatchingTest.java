@@ -157,7 +157,7 @@ class BatchingTest {
         feed = new Feed(
                 limit == Limit.ENTRIES ? RETAINED : Integer.MAX_VALUE / 2,
                 limit == Limit.BYTES ? RETAINED * FeedNamespaceFixture.CHANGE_BYTES : Long.MAX_VALUE,
-                namespace -> Integer.MAX_VALUE,
+                _ -> Integer.MAX_VALUE,
                 new Tenants(),
                 Duration.ofSeconds(15),
                 new WatchThreads(pool, timers, ticker));
@@ -165,7 +165,7 @@ class BatchingTest {
         List<RecordingSink> sinks = Stream.generate(() -> watch(ResumePoint.snapshot()))
                 .limit(watchers)
                 .toList();
-        sink = sinks.get(0);
+        sink = sinks.getFirst();
         alpha.change(1);
         assertThat(unsent()).isZero();
     }

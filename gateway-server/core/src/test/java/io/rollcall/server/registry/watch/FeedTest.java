@@ -33,7 +33,7 @@ class FeedTest {
     private final QueueingExecutor pool = new QueueingExecutor();
     private final TestTicker ticker = new TestTicker();
     private final WatchThreads threads = new WatchThreads(pool, new ManualScheduler(ticker), ticker);
-    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, threads);
+    private final Feed feed = new Feed(MAX_ENTRIES, MAX_BYTES, _ -> MAX_WATCHERS, new Tenants(), IDLE, threads);
     private final FeedNamespaceFixture alpha = new FeedNamespaceFixture(feed);
 
     private Subscription watch(ResumePoint from, RecordingSink sink) {
@@ -86,7 +86,7 @@ class FeedTest {
     @Test
     void w1_afterARestart_aWatcherCanResumeFromRetainedChanges() {
         alpha.change(8);
-        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> MAX_WATCHERS, new Tenants(), IDLE, threads);
+        Feed restarted = new Feed(MAX_ENTRIES, MAX_BYTES, _ -> MAX_WATCHERS, new Tenants(), IDLE, threads);
         alpha.restoreInto(restarted, 5);
         for (long seen = 0; seen <= 8; seen++) {
             RecordingSink sink = new RecordingSink();
@@ -94,7 +94,7 @@ class FeedTest {
             subscription.wake();
             pool.runAll();
             if (seen < 3) {
-                assertThat(sink.messages.get(0))
+                assertThat(sink.messages.getFirst())
                         .isEqualTo("resync at 8: the changes after revision " + seen + " have been compacted");
             } else {
                 assertThat(sink.revisions).isEqualTo(range(seen, 8));
@@ -239,12 +239,7 @@ class FeedTest {
     @Test
     void w1_theHistory_isBoundedBySize_andDropsTheOldestFirst() {
         Feed small = new Feed(
-                MAX_ENTRIES,
-                4L * FeedNamespaceFixture.CHANGE_BYTES,
-                namespace -> MAX_WATCHERS,
-                new Tenants(),
-                IDLE,
-                threads);
+                MAX_ENTRIES, 4L * FeedNamespaceFixture.CHANGE_BYTES, _ -> MAX_WATCHERS, new Tenants(), IDLE, threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(small);
         beta.change(10);
         for (long seen = 0; seen <= 10; seen++) {
@@ -254,7 +249,7 @@ class FeedTest {
             subscription.wake();
             pool.runAll();
             if (seen < 6) {
-                assertThat(sink.messages.get(0)).startsWith("resync at 10");
+                assertThat(sink.messages.getFirst()).startsWith("resync at 10");
             } else {
                 assertThat(sink.revisions).isEqualTo(range(seen, 10));
             }
@@ -264,7 +259,7 @@ class FeedTest {
 
     @Test
     void i4_anIdleHistory_shrinksWhenNamespacesAreAdded() {
-        Feed shared = new Feed(namespace -> MAX_WATCHERS, new Tenants(), threads);
+        Feed shared = new Feed(_ -> MAX_WATCHERS, new Tenants(), threads);
         new FeedNamespaceFixture(shared).change(1_000);
         History history = shared.of(FeedNamespaceFixture.NAME);
         assertThat(history.retainsChangesAfter(0)).isTrue();
@@ -283,7 +278,7 @@ class FeedTest {
      */
     @Test
     void w1_aChangeLargerThanTheHistory_causesAResync() {
-        Feed tiny = new Feed(MAX_ENTRIES, 1, namespace -> MAX_WATCHERS, new Tenants(), IDLE, threads);
+        Feed tiny = new Feed(MAX_ENTRIES, 1, _ -> MAX_WATCHERS, new Tenants(), IDLE, threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(tiny);
         RecordingSink sink = new RecordingSink();
         tiny.subscribe(FeedNamespaceFixture.NAME, ResumePoint.snapshot(), sink).wake();
@@ -397,7 +392,7 @@ class FeedTest {
     /** Uses so many watchers that the work of sending to them is split across several thread pool tasks. */
     @Test
     void w1_manyWatchers_allReceiveAChange() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, threads);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, _ -> 1_000, new Tenants(), IDLE, threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 100);
         beta.change(1);
@@ -407,10 +402,10 @@ class FeedTest {
 
     @Test
     void aStreamThatFailsToClose_doesNotAffectOtherWatchers() {
-        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, namespace -> 1_000, new Tenants(), IDLE, threads);
+        Feed largeFeed = new Feed(MAX_ENTRIES, MAX_BYTES, _ -> 1_000, new Tenants(), IDLE, threads);
         FeedNamespaceFixture beta = new FeedNamespaceFixture(largeFeed);
         List<RecordingSink> sinks = watchers(largeFeed, 20);
-        RecordingSink broken = sinks.get(0);
+        RecordingSink broken = sinks.getFirst();
         broken.failure = new StackOverflowError("simulated failure");
         broken.isClosed = true;
         beta.change(1);
@@ -595,7 +590,7 @@ class FeedTest {
     @Test
     void i4_aTeamsNamespaces_shrinkOnlyItsOwnHistories_includingAnAdoptedOne() {
         Tenants tenants = new Tenants();
-        Feed shared = new Feed(namespace -> MAX_WATCHERS, tenants, threads);
+        Feed shared = new Feed(_ -> MAX_WATCHERS, tenants, threads);
         new FeedNamespaceFixture(shared).change(1_000);
         History history = shared.of(FeedNamespaceFixture.NAME);
         for (int number = 1; number < 1_000; number++) {

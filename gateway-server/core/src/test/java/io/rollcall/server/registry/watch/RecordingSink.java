@@ -73,13 +73,13 @@ final class RecordingSink implements WatchSink {
                 "snapshot at " + state.revision() + ": " + sent.size() + " nodes, "
                         + (isComplete ? "complete" : "part"),
                 state.bootstrap().epoch());
-        return isComplete ? OptionalInt.empty() : OptionalInt.of(sent.get(sent.size() - 1));
+        return isComplete ? OptionalInt.empty() : OptionalInt.of(sent.getLast());
     }
 
     @Override
     public LogEntry changes(List<LogEntry> entries) {
         List<LogEntry> sent = entries.subList(0, Math.min(entries.size(), CHANGES_PER_MESSAGE));
-        LogEntry last = sent.get(sent.size() - 1);
+        LogEntry last = sent.getLast();
         sent.forEach(entry -> revisions.add(entry.revision()));
         recordMessage("changes to " + last.revision(), last.epoch());
         return last;

@@ -40,7 +40,7 @@ class AuditRateLimiterTest {
         advance(1_000);
         List<AuditEvent> summaries = limiter.drainDue();
         assertThat(summaries).hasSize(1);
-        assertThat(summaries.get(0).fields())
+        assertThat(summaries.getFirst().fields())
                 .containsEntry("event", "summary")
                 .containsEntry("namespace", "alpha")
                 .containsEntry("summarized_event", "refusal")
@@ -77,7 +77,7 @@ class AuditRateLimiterTest {
         // One event was suppressed above, and its summary is still pending. Even so, new events are logged individually
         // again.
         assertThat(lines(3, ALPHA, "NOT_PERMITTED")).isEqualTo(3);
-        assertThat(limiter.drainDue().get(0).fields()).containsEntry("count", 1L);
+        assertThat(limiter.drainDue().getFirst().fields()).containsEntry("count", 1L);
     }
 
     /**

@@ -27,7 +27,7 @@ class AuditReaderTest extends AuditTrailFixture {
             });
             long any = Long.MAX_VALUE;
             Object[] parameters = {List.of(scopes), EnumSet.allOf(Category.class), 0, any, any, "", 10};
-            assertThat(Queries.rows(connection, AuditReader.SELECT_LISTED, row -> "", parameters))
+            assertThat(Queries.rows(connection, AuditReader.SELECT_LISTED, _ -> "", parameters))
                     .hasSize(10);
             Queries.number(connection, AuditReader.SELECT_OLDEST, parameters[0], parameters[1], 0);
         }

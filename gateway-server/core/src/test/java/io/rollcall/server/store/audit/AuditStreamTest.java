@@ -33,7 +33,7 @@ class AuditStreamTest extends AuditTrailFixture {
     @Test
     void newRecords_areStreamedOnceAndInOrder_acrossARestart() throws Exception {
         log.write("alpha", "before streaming was enabled");
-        try (AuditStream unused = start(received, Duration.ofMinutes(1))) {
+        try (AuditStream _ = start(received, Duration.ofMinutes(1))) {
             log.write("alpha", "a");
             await().until(() -> receivedLines().size() == 1);
             log.write("beta", "b");

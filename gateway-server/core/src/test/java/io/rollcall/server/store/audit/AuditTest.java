@@ -66,7 +66,7 @@ class AuditTest {
         assertThat(log.events())
                 .endsWith("checkpoint", "configuration", "configuration", "refusal", "gateway-stopped", "checkpoint");
         List<JsonNode> all = log.all();
-        assertThat(all.get(0).get("version").asText()).isEqualTo("1.2.3");
+        assertThat(all.getFirst().get("version").asText()).isEqualTo("1.2.3");
         assertThat(all.get(2).get("outcome").asText()).isEqualTo("accepted");
         assertThat(all.get(2).get("namespace").asText()).isEqualTo("alpha");
         assertThat(all.get(2).get("type").asText()).isEqualTo("trust_policy");
@@ -82,7 +82,7 @@ class AuditTest {
         ChainHead head = stoppedLog().audit.checkpoints.head();
         try (TestLog log = start()) {
             log.write("alpha", "a4");
-            assertThat(log.with("word", "a4").get(0).get("seq").asInt()).isEqualTo(4);
+            assertThat(log.with("word", "a4").getFirst().get("seq").asInt()).isEqualTo(4);
             assertThat(log.raisedAlarms()).isEmpty();
             assertThat(log.verify(head)).isEqualTo("ok");
         }
@@ -139,7 +139,7 @@ class AuditTest {
                 TestLog log = new TestLog(dataDir, store, TestLog.LARGE_LIMITS, clock, () -> 0)) {
             log.audit.recordStartup("1.2.3");
             assertThat(log.raisedAlarms()).isEmpty();
-            assertThat(log.all().get(0).get("previous_head").asText()).isEqualTo(previous.audit.head());
+            assertThat(log.all().getFirst().get("previous_head").asText()).isEqualTo(previous.audit.head());
             List<String> active = new ArrayList<>();
             new AuditSource(dataDir).forEach(active::add);
             assertThat(active).isEqualTo(log.texts());

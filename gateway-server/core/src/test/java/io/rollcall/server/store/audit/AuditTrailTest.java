@@ -38,7 +38,7 @@ class AuditTrailTest extends AuditTrailFixture {
 
     @Test
     void aFailingListener_doesNotFailACommittedWrite() throws Exception {
-        trail.onEvent(namespace -> {
+        trail.onEvent(_ -> {
             throw new IllegalStateException("planted");
         });
         trail.record(AuditEvent.of(clock.instant(), Kind.SIGN_IN));

@@ -87,8 +87,8 @@ class ChangeAuditTest extends AuditTrailFixture {
     void aChange_isLoggedBeforeItIsCommitted_withCallerAndDetails() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         assertThat(eventsAtCommit).hasSize(1);
-        assertThat(eventsAtCommit.get(0)).endsWith("change");
-        JsonNode line = lines("change").get(0);
+        assertThat(eventsAtCommit.getFirst()).endsWith("change");
+        JsonNode line = lines("change").getFirst();
         assertThat(line.get("namespace").asText()).isEqualTo("alpha");
         assertThat(line.get("caller").asText()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
         assertThat(line.get("from").asText()).isEqualTo("127.0.0.1:4711");
@@ -235,7 +235,7 @@ class ChangeAuditTest extends AuditTrailFixture {
         registry.close();
         audit.finishSummaries();
         trail.flush();
-        assertThat(lines("summary").get(0).get("last_incarnation").asLong()).isEqualTo(24);
+        assertThat(lines("summary").getFirst().get("last_incarnation").asLong()).isEqualTo(24);
     }
 
     @Test
@@ -275,7 +275,8 @@ class ChangeAuditTest extends AuditTrailFixture {
     void eachNamespace_isOpenedAtItsRevision_beforeItsFirstChange() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         assertThat(log.events()).containsExactly("namespace-opened", "namespace-opened", "change");
-        assertThat(lines("namespace-opened").get(0).get("revision").asLong()).isZero();
+        assertThat(lines("namespace-opened").getFirst().get("revision").asLong())
+                .isZero();
     }
 
     @Test

@@ -89,7 +89,7 @@ class EmbeddedAuditTest {
         StoreCopy.write(StoreCopy.read(dataDir.resolve(SqliteStore.FILE)), backup, new SecureRandom());
         assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).doesNotContain("spiffe://", "checkpoint");
         Files.delete(dataDir.resolve(SqliteStore.FILE));
-        StoreCopy.restore(StoreCopy.read(backup), backups, "restored", Instant.EPOCH, connection -> {});
+        StoreCopy.restore(StoreCopy.read(backup), backups, "restored", Instant.EPOCH, _ -> {});
         Files.move(backups.resolve(SqliteStore.FILE), dataDir.resolve(SqliteStore.FILE));
         start();
         assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(1);

@@ -47,7 +47,7 @@ public final class TestLog implements AutoCloseable {
         this.dataDir = Files.createDirectories(dataDir);
         this.database = dataDir.resolve(store == null ? AuditDatabase.FILE : SqliteStore.FILE);
         this.clock = clock;
-        this.alarms = new Alarms(clock, namespace -> {});
+        this.alarms = new Alarms(clock, _ -> {});
         this.audit = new Audit(dataDir, store, settings, tenants, clock, ticker, alarms);
     }
 
@@ -68,7 +68,7 @@ public final class TestLog implements AutoCloseable {
         audit.trail().flush();
         // The gateway's writer may have emptied the queue without having committed the events yet. An empty
         // transaction waits for that commit.
-        audit.trail().commitWith(List.of(), connection -> {});
+        audit.trail().commitWith(List.of(), _ -> {});
     }
 
     /** Makes a running gateway's log delete its expired records and write a checkpoint now. */

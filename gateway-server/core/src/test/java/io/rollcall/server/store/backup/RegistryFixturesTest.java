@@ -186,7 +186,7 @@ class RegistryFixturesTest {
                 statement.execute(sql);
             }
         }
-        byte[] zip = BackupArchiveTest.zip(lines(format, "backup.json").get(0), dir.resolve("registry.db"));
+        byte[] zip = BackupArchiveTest.zip(lines(format, "backup.json").getFirst(), dir.resolve("registry.db"));
         return BackupArchive.read(new ByteArrayInputStream(zip), "the fixture").content();
     }
 

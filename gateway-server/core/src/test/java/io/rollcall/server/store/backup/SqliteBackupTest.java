@@ -150,7 +150,7 @@ class SqliteBackupTest {
         Path data = withOldState("data");
         List<RawRecord> old = backups(data).readRecords();
         Files.writeString(data.resolve("audit-stdout.position"), "1");
-        assertThatThrownBy(() -> StoreCopy.restore(NEW.store(), data, "new", Instant.EPOCH, connection -> {
+        assertThatThrownBy(() -> StoreCopy.restore(NEW.store(), data, "new", Instant.EPOCH, _ -> {
                     throw new IOException("the disk failed");
                 }))
                 .isInstanceOf(UnfinishedException.class);
@@ -167,7 +167,7 @@ class SqliteBackupTest {
     @Test
     void d3_anInterruptedRestore_keepsGatewaysOut_andCanBeRepeatedWithAnyBackup() throws IOException {
         Files.createFile(dir.resolve("registry.db.create")); // left by a first start that crashed
-        assertThatThrownBy(() -> StoreCopy.restore(NEW.store(), dir, "new", Instant.EPOCH, connection -> {
+        assertThatThrownBy(() -> StoreCopy.restore(NEW.store(), dir, "new", Instant.EPOCH, _ -> {
                     throw new IOException("the disk failed");
                 }))
                 .isInstanceOf(UnfinishedException.class);

@@ -92,17 +92,14 @@ class CommitInDoubtTest {
         registry = new SteppedRegistry(gateway.store, audit, List.of(ALPHA), List.of(), () -> connection.now);
         long before = connection.etcd.revision();
         gateway.tick();
-        connection
-                .listeners
-                .get(connection.listeners.size() - 1)
-                .changed(connection.etcd.since(keys.watched(), before + 1));
+        connection.listeners.getLast().changed(connection.etcd.since(keys.watched(), before + 1));
         registry.turn();
         assertThat(registry.registry().of(ALPHA).isOwner()).isTrue();
     }
 
     @Test
     void anUnexpectedException_leavesTheCommitInDoubt() {
-        faults.add(response -> {
+        faults.add(_ -> {
             throw new IllegalStateException("injected failure");
         });
         assertIsAppliedOnceSettled();
@@ -110,7 +107,7 @@ class CommitInDoubtTest {
 
     @Test
     void anUnreadableResponseToARetry_leavesTheCommitInDoubt() {
-        faults.add(response -> {
+        faults.add(_ -> {
             throw new EtcdException("no response", false, new IOException("in a test"));
         });
         faults.add(response -> {
@@ -126,7 +123,7 @@ class CommitInDoubtTest {
 
     @Test
     void d2_aCommitThatFillsEtcd_isAcknowledged() {
-        faults.add(response -> {
+        faults.add(_ -> {
             isFull = true;
             throw FakeEtcd.noSpace();
         });

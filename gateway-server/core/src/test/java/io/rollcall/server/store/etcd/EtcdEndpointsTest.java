@@ -40,8 +40,8 @@ class EtcdEndpointsTest {
 
     private static EtcdProcess strayProcess;
 
-    private final HostPort intended = SharedEtcd.get().addresses().get(0);
-    private final HostPort stray = strayProcess.addresses().get(0);
+    private final HostPort intended = SharedEtcd.get().addresses().getFirst();
+    private final HostPort stray = strayProcess.addresses().getFirst();
     private final EtcdKeys keys = new EtcdKeys("/" + UUID.randomUUID() + "/");
     private final TxnRequest createRegistry = TxnRequest.newBuilder()
             .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8("id"), 0))
@@ -152,8 +152,7 @@ class EtcdEndpointsTest {
         // The socket accepts connections, but never responds.
         try (ServerSocket hung = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
                 EtcdClient client = new EtcdClient(
-                        at(NAME),
-                        name -> List.of((InetSocketAddress) hung.getLocalSocketAddress(), socket(intended)))) {
+                        at(NAME), _ -> List.of((InetSocketAddress) hung.getLocalSocketAddress(), socket(intended)))) {
             assertThatThrownBy(() -> client.txn(createRegistry)).hasMessageContaining("DEADLINE_EXCEEDED");
             await().ignoreExceptions().until(() -> client.txn(createRegistry).getSucceeded());
         }
@@ -215,7 +214,7 @@ class EtcdEndpointsTest {
     @Test
     void aNameWhoseAddressChanges_isResolvedAgain() {
         AtomicReference<HostPort> dns = new AtomicReference<>(DOWN);
-        try (EtcdClient client = new EtcdClient(at(NAME), name -> List.of(socket(dns.get())))) {
+        try (EtcdClient client = new EtcdClient(at(NAME), _ -> List.of(socket(dns.get())))) {
             assertThatThrownBy(() -> client.txn(createRegistry)).hasMessageContaining("UNAVAILABLE");
             dns.set(intended);
             await().ignoreExceptions().until(() -> client.txn(createRegistry).getSucceeded());

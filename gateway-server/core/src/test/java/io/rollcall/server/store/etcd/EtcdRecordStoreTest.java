@@ -60,7 +60,7 @@ class EtcdRecordStoreTest {
         overwrite(store, Kind.CERTIFICATE_BLOCK, "undone", null);
         overwrite(store, Kind.CERTIFICATE_BLOCK, "new", "3");
         failures = 1;
-        etcd.listeners.get(0).compacted(etcd.etcd.revision());
+        etcd.listeners.getFirst().compacted(etcd.etcd.revision());
 
         assertThat(reported).hasSize(2).containsEntry("undone", null).containsEntry("new", "3");
         assertThat(etcd.listeners).as("the store starts a new watch").hasSize(2);
@@ -77,7 +77,7 @@ class EtcdRecordStoreTest {
                     .addSuccess(Requests.put(key, ByteString.copyFromUtf8("no checksum"), 0))
                     .build());
 
-            etcd.listeners.get(etcd.listeners.size() - 1).changed(etcd.etcd.since(key, 1));
+            etcd.listeners.getLast().changed(etcd.etcd.since(key, 1));
 
             assertThat(reported.get("alpha")).as("%s", kind).startsWith("damaged");
         }

@@ -78,7 +78,7 @@ class EtcdSharingTest {
     }
 
     private <T extends AutoCloseable> T open(T resource) {
-        opened.add(0, resource);
+        opened.addFirst(resource);
         return resource;
     }
 

@@ -148,10 +148,10 @@ class EtcdWatchTest {
 
         @Override
         public void changed(List<Event> events) {
-            callbacks.add("changed " + events.get(0).getKv().getModRevision());
+            callbacks.add("changed " + events.getFirst().getKv().getModRevision());
             try {
                 listenerGate.await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

@@ -166,7 +166,7 @@ public final class FakeEtcd {
     }
 
     public boolean keepAlive(long id, long now) {
-        return leases.computeIfPresent(id, (same, lease) -> new Lease(lease.ttl(), now + lease.ttl())) != null;
+        return leases.computeIfPresent(id, (_, lease) -> new Lease(lease.ttl(), now + lease.ttl())) != null;
     }
 
     public void revoke(long id) {

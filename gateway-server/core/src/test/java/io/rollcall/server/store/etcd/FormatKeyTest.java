@@ -74,7 +74,7 @@ class FormatKeyTest {
         assertThat(gateway.loop.isIsolated()).isFalse();
 
         raiseFormat();
-        Etcd.Listener replica = etcd.listeners.get(0);
+        Etcd.Listener replica = etcd.listeners.getFirst();
         if (isCompacted) {
             replica.compacted(etcd.etcd.revision());
         } else {

@@ -122,7 +122,7 @@ class LateWatchTest {
     private void deliver(int count) {
         List<Event> events = connection.etcd.since(keys.watched(), start);
         int end = (int) Math.min(events.size(), (long) delivered + count);
-        connection.listeners.get(0).changed(events.subList(delivered, end));
+        connection.listeners.getFirst().changed(events.subList(delivered, end));
         delivered = end;
         registry.turn();
     }

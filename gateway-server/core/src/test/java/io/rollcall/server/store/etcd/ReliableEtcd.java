@@ -15,7 +15,7 @@ import java.util.List;
  * deliver watch events to the listeners.
  */
 public class ReliableEtcd implements Etcd {
-    public final FakeEtcd etcd = new FakeEtcd(value -> {});
+    public final FakeEtcd etcd = new FakeEtcd(_ -> {});
     final List<Listener> listeners = new ArrayList<>();
     final List<Long> compactions = new ArrayList<>();
     boolean deniesCompaction;

@@ -38,8 +38,8 @@ class ReplicaFreshnessTest {
     }
 
     private Etcd.Listener watch(EtcdRecordStore store, Kind kind) throws IOException {
-        store.all(kind, (key, json) -> {});
-        return etcd.listeners.get(etcd.listeners.size() - 1);
+        store.all(kind, (_, _) -> {});
+        return etcd.listeners.getLast();
     }
 
     private List<Event> addAccountAtThePeer() throws IOException {

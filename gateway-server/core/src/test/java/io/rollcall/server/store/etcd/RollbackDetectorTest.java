@@ -229,7 +229,7 @@ class RollbackDetectorTest {
                         Runnable::run)
                 .store;
         new SteppedRegistry(store, new DiscardingAuditSink(), List.of(alpha.name()), List.of(), () -> 0);
-        Etcd.Listener replica = etcd.listeners.get(0);
+        Etcd.Listener replica = etcd.listeners.getFirst();
         commit(alpha.register(1, 1));
         replica.connected();
         assertThat(store.isRolledBack()).isFalse();
@@ -318,7 +318,7 @@ class RollbackDetectorTest {
         long committed = commit(alpha.register(2, 2));
         detector.committed(
                 alpha.name(), new SeenKeys.Version(committed, alpha.state().revision(), 1), List.of());
-        detector.changed(etcd.etcd.since(keys.watched(), deleted).get(0));
+        detector.changed(etcd.etcd.since(keys.watched(), deleted).getFirst());
 
         restore(deleted);
 
@@ -331,7 +331,7 @@ class RollbackDetectorTest {
         commit(alpha.register(1, 1));
         RollbackDetector detector = start("a");
         long deleted = write(Requests.delete(keys.commit(alpha.name())));
-        detector.changed(etcd.etcd.since(keys.watched(), deleted).get(0));
+        detector.changed(etcd.etcd.since(keys.watched(), deleted).getFirst());
         detector.save(deleted);
 
         start("a");
@@ -385,7 +385,7 @@ class RollbackDetectorTest {
 
         detector.save(0);
         long written = write(Requests.put(keys.recordWrite("b"), ByteString.EMPTY, 0));
-        detector.changed(etcd.etcd.since(keys.watched(), written).get(0));
+        detector.changed(etcd.etcd.since(keys.watched(), written).getFirst());
         assertThat(detector.isSaveUrgent()).isTrue();
     }
 

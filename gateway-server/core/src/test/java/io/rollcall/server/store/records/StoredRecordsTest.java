@@ -61,7 +61,7 @@ class StoredRecordsTest {
         }
 
         void put(String key, @Nullable String json) {
-            records.compute(key, (unused, old) -> json);
+            records.compute(key, (_, _) -> json);
             unreported.add(listener -> listener.changed(key, json));
         }
 
@@ -74,8 +74,7 @@ class StoredRecordsTest {
     @BeforeEach
     void open() throws IOException {
         local = new StoredRecords<>(store, Kind.ACCOUNT, Word.class);
-        remote = new StoredRecords<>(
-                store, Kind.ACCOUNT, Word.class, (word, before, after) -> notifications.add(word.text()));
+        remote = new StoredRecords<>(store, Kind.ACCOUNT, Word.class, (word, _, _) -> notifications.add(word.text()));
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that records survive a clean shutdown or a crash, and that only the file's owner can read them. */
 class SqliteRecordStoreTest {
-    private static final RecordStore.Listener FAILING_LISTENER = (key, json) -> {
+    private static final RecordStore.Listener FAILING_LISTENER = (_, _) -> {
         throw new AssertionError("the listener must not be called, because only one gateway uses the file");
     };
 

@@ -75,7 +75,7 @@ class StoreCopyTest {
             // Loading verifies that no row is missing and that the history ends at the current revision.
             long revision = copies.get(i).namespaces().get(alpha.name()).state().revision();
             assertThat(revision).isGreaterThanOrEqualTo(last);
-            assertThat(Long.parseLong(copies.get(i).records().get(0).json()))
+            assertThat(Long.parseLong(copies.get(i).records().getFirst().json()))
                     .as("the revision at which the record was written")
                     .isLessThanOrEqualTo(revision);
             last = revision;

@@ -233,8 +233,7 @@ public abstract class RegistryStoreContract {
         List<LogEntry> retained = loaded(alpha).history();
         assertThat(retained.stream().mapToLong(LogEntry::estimatedBytes).sum())
                 .isBetween(RegistryStore.RETAINED_BYTES / 2, RegistryStore.RETAINED_BYTES);
-        assertThat(retained.get(retained.size() - 1).revision())
-                .isEqualTo(alpha.state().revision());
+        assertThat(retained.getLast().revision()).isEqualTo(alpha.state().revision());
     }
 
     @Test
@@ -249,7 +248,7 @@ public abstract class RegistryStoreContract {
         commit(List.of(alpha.startAs(second).register(1, 3).take()));
         reopen();
         assertThat(branches(alpha)).isEqualTo(alpha.state().branches().oldestFirst());
-        assertThat(branches(alpha).get(0)).isEqualTo(new Branch(first, 1));
+        assertThat(branches(alpha).getFirst()).isEqualTo(new Branch(first, 1));
         assertThat(branches(alpha)).hasSize(2);
     }
 

@@ -220,7 +220,7 @@ public final class ScriptedNamespace {
     }
 
     private NamespaceChanges part(List<LogEntry> entries) {
-        long last = entries.get(entries.size() - 1).revision();
+        long last = entries.getLast().revision();
         return new NamespaceChanges(name, entries, states.getOrDefault(last, state));
     }
 }

@@ -37,7 +37,7 @@ class AuthorityFixturesTest {
     @MethodSource("io.rollcall.server.testing.StoredFixtures#formats")
     void d4_aStoredCa_isDecrypted_andSignsWithItsOwnKeys(String format, @TempDir Path dir) throws Exception {
         Authority stored = StoredRecords.fromJson(
-                Kind.NAMESPACE, StoredFixtures.lines(format, "encrypted-ca.txt").get(0), Authority.class);
+                Kind.NAMESPACE, StoredFixtures.lines(format, "encrypted-ca.txt").getFirst(), Authority.class);
         Path keyFile = dir.resolve("master.key");
         OwnerOnly.write(
                 keyFile, (Base64.getEncoder().encodeToString(MASTER_KEY.getBytes(UTF_8)) + "\n").getBytes(UTF_8));

@@ -136,8 +136,8 @@ class IdleCollectorTest extends AuditTrailFixture {
         records = enrollment.namespaces().records();
         registry = Registry.open(new SharedStore(), new DiscardingAuditSink(), List.of(), List.of(), clock, ticker);
         // A deletion needs neither the configuration nor the gateway's threads.
-        Alarms alarms = new Alarms(clock, name -> {});
-        base = new BasePart(null, null, alarms, name -> {}, null, null, budget.tenants(), clock, ticker);
+        Alarms alarms = new Alarms(clock, _ -> {});
+        base = new BasePart(null, null, alarms, _ -> {}, null, null, budget.tenants(), clock, ticker);
         Deletions deletions = new Deletions(base, store, registry, log.audit, budget);
         deleter = new NamespaceDeleter(
                 deletions,
@@ -307,13 +307,13 @@ class IdleCollectorTest extends AuditTrailFixture {
         SecureRandom random = new SecureRandom();
         MasterKey key = MasterKey.load(Files.writeString(temp.resolve("master.key"), MasterKey.generate(random)));
         ManagedNamespaces namespaces = new ManagedNamespaces(
-                new Namespaces(store, (record, before, after) -> {}, budget, clock),
+                new Namespaces(store, (_, _, _) -> {}, budget, clock),
                 Optional.of(new Authorities(key, clock)),
                 () -> "example.org",
                 random,
                 clock);
-        JoinTokens tokens = new JoinTokens(store, budget, name -> {}, random, clock);
-        Identities identities = new Identities(store, tokens, budget, name -> {}, name -> {}, clock);
+        JoinTokens tokens = new JoinTokens(store, budget, _ -> {}, random, clock);
+        Identities identities = new Identities(store, tokens, budget, _ -> {}, _ -> {}, clock);
         return new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities, Instant.MIN), store);
     }
 

@@ -40,7 +40,7 @@ class NamespaceDeleterTest extends AuditTrailFixture {
     void i4_theDeletedNamesOfATeam_limitItsNewNames_butNeitherItsNodesNorOtherTenants() throws Exception {
         DamagedRecords store = new DamagedRecords(new TestNamespaces.Store());
         GatewayBudget budget = new GatewayBudget(HEAP_BYTES, 1_000);
-        Namespaces records = new Namespaces(store, (record, before, after) -> {}, budget, clock);
+        Namespaces records = new Namespaces(store, (_, _, _) -> {}, budget, clock);
         Teams teams = new Teams(store, records, budget, new SecureRandom());
         String team = teams.create(ADMIN, "ci", 10, false).id();
         Completion completion = new Completion(clock.instant(), "fake", 0);
@@ -52,8 +52,8 @@ class NamespaceDeleterTest extends AuditTrailFixture {
         }
         NamespaceName running = new NamespaceName("ci-db");
         NamespaceName next = new NamespaceName("ci-next");
-        Alarms alarms = new Alarms(clock, name -> {});
-        BasePart base = new BasePart(null, null, alarms, name -> {}, null, null, budget.tenants(), clock, () -> 0);
+        Alarms alarms = new Alarms(clock, _ -> {});
+        BasePart base = new BasePart(null, null, alarms, _ -> {}, null, null, budget.tenants(), clock, () -> 0);
 
         try (Registry registry = Registry.open(
                 new FakeRegistryStore(), new DiscardingAuditSink(), List.of(), List.of(budget), clock, () -> 0)) {

@@ -66,10 +66,10 @@ class IdentityLimitTest {
     private final GatewayBudget budget = new GatewayBudget(32 << 20, 1);
     private final Clock clock = Clock.systemUTC();
     private final RecordStore store = new MemoryStore();
-    private final JoinTokens tokens = new JoinTokens(store, budget, name -> {}, new SecureRandom(), clock);
-    private final Identities identities = new Identities(store, tokens, budget, name -> {}, name -> {}, clock);
+    private final JoinTokens tokens = new JoinTokens(store, budget, _ -> {}, new SecureRandom(), clock);
+    private final Identities identities = new Identities(store, tokens, budget, _ -> {}, _ -> {}, clock);
     private final Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));
-    private final EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, new Tenants(), () -> 0);
+    private final EnrollmentLimits limits = new EnrollmentLimits(_ -> quotas, new Tenants(), () -> 0);
     private final EnrollmentState state = new EnrollmentState(
             null, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
     private final IdentityCollector collector = new IdentityCollector(state, limits, null, clock, () -> 0);
@@ -140,7 +140,7 @@ class IdentityLimitTest {
         assertThatThrownBy(() -> tokens.create(admin, ALPHA.ref(), JoinTokenOptions.DEFAULT))
                 .hasMessageContaining("memory budget");
         long claimed = budget.memory().claimed();
-        tokens.revoke(admin, ALPHA.ref(), tokens.all(ALPHA.ref()).get(0).id(), "leaked");
+        tokens.revoke(admin, ALPHA.ref(), tokens.all(ALPHA.ref()).getFirst().id(), "leaked");
         identities.revoke(
                 admin, identities.find(ALPHA.ref(), IdentityName.node(1)).orElseThrow(), "stolen");
         assertThat(budget.memory().claimed()).isEqualTo(claimed);

@@ -12,7 +12,7 @@ class PodLimitTest {
     @Test
     void aDeletedPodsAttempts_areLimited_butNotAtTheExpenseOfItsSuccessor() throws Exception {
         EnrollmentLimits limits = new EnrollmentLimits(
-                namespace -> {
+                _ -> {
                     throw new AssertionError("the attempts must not count against the namespace's quotas");
                 },
                 new Tenants(),

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class TeamEnrollmentLimitsTest {
     private final Tenants tenants = new Tenants();
     private final EnrollmentLimits limits =
-            new EnrollmentLimits(name -> Quotas.from(TestSettings.DEFAULTS), tenants, () -> 0);
+            new EnrollmentLimits(_ -> Quotas.from(TestSettings.DEFAULTS), tenants, () -> 0);
 
     /** Sends 20 concurrent requests, and returns the permits of those that are admitted. */
     private List<Permit> flood(String namespace, String team) {

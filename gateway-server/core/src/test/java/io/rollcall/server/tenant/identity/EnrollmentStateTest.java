@@ -63,12 +63,11 @@ class EnrollmentStateTest {
         store = SqliteRecordStore.open(dir);
         SecureRandom random = new SecureRandom();
         MasterKey key = MasterKey.load(Files.writeString(dir.resolve("master.key"), MasterKey.generate(random)));
-        JoinTokens tokens = new JoinTokens(store, TestQuotas.unlimitedBudget(), name -> {}, random, clock);
-        Identities identities =
-                new Identities(store, tokens, TestQuotas.unlimitedBudget(), name -> {}, name -> {}, clock);
+        JoinTokens tokens = new JoinTokens(store, TestQuotas.unlimitedBudget(), _ -> {}, random, clock);
+        Identities identities = new Identities(store, tokens, TestQuotas.unlimitedBudget(), _ -> {}, _ -> {}, clock);
         state = new EnrollmentState(
                 new ManagedNamespaces(
-                        new Namespaces(store, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock),
+                        new Namespaces(store, (_, _, _) -> {}, TestQuotas.unlimitedBudget(), clock),
                         Optional.of(new Authorities(key, clock)),
                         () -> "example.org",
                         random,
@@ -120,7 +119,7 @@ class EnrollmentStateTest {
     }
 
     private Set<String> stored(Kind kind) throws IOException {
-        return store.all(kind, (key, json) -> {}).keySet();
+        return store.all(kind, (_, _) -> {}).keySet();
     }
 
     private EnrolledIdentity renewAfter(Duration time, int authority, EnrolledIdentity identity) {

@@ -103,7 +103,7 @@ class IncidentLogTest {
         }
 
         assertThat(log.incidents()).hasSize(50);
-        assertThat(describe(log.incidents().get(0))).isEqualTo("down 2000-2007 a1");
+        assertThat(describe(log.incidents().getFirst())).isEqualTo("down 2000-2007 a1");
         assertThat(log.droppedUntil()).isEqualTo(Instant.ofEpochSecond(1_007));
     }
 

@@ -95,8 +95,7 @@ class IncidentsTest {
 
     private HistoryLogs<IncidentLog> open() throws IOException {
         budget = new GatewayBudget(64 << 20, 1_000);
-        return IncidentLog.loadAll(
-                store, new Namespaces(store, (record, before, after) -> {}, budget, Clock.systemUTC()), budget);
+        return IncidentLog.loadAll(store, new Namespaces(store, (_, _, _) -> {}, budget, Clock.systemUTC()), budget);
     }
 
     private IncidentLog log() {

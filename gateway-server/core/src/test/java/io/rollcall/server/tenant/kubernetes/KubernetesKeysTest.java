@@ -42,7 +42,7 @@ class KubernetesKeysTest {
     private final CertificateAuthority ca =
             CertificateAuthority.selfSigned(DevCerts.authoritySpec("api"), Clock.systemUTC());
     private final ServiceAccountTokens cluster = new ServiceAccountTokens("first");
-    private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+    private final Alarms alarms = new Alarms(Clock.systemUTC(), _ -> {});
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final BlockingQueue<Runnable> fetches = new LinkedBlockingQueue<>();
     private final AtomicLong nanos = new AtomicLong();

@@ -77,7 +77,7 @@ class NamespaceEditorTest {
     private Path dir;
 
     private final TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private final TestNamespaces.Store store = new TestNamespaces.Store();
     private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
     private final ObjectNode section = new ObjectMapper()
@@ -112,7 +112,7 @@ class NamespaceEditorTest {
     }
 
     private TestNamespaces start() {
-        policies = new TrustPolicies((holder, serial) -> false);
+        policies = new TrustPolicies((_, _) -> false);
         TrustPolicyLoader loader = new TrustPolicyLoader(
                 policies,
                 TestQuotas.unlimitedBudget(),
@@ -134,7 +134,7 @@ class NamespaceEditorTest {
     private void apply(TestNamespaces gateway, String crl) {
         try {
             gateway.editor.apply(
-                    TestNamespaces.toApply(definition(crl)), NamespaceEditor.Step.STORE, (name, kind) -> List.of());
+                    TestNamespaces.toApply(definition(crl)), NamespaceEditor.Step.STORE, (_, _) -> List.of());
         } catch (IOException | ChangeRefusedException e) {
             throw new AssertionError(e);
         }
@@ -149,7 +149,7 @@ class NamespaceEditorTest {
     void aChangeThatDiffersFromTheAuditedOne_isRefused_unlessNothingIsLeftToChange() throws Exception {
         TestNamespaces gateway = start();
         apply(gateway, TestCrls.numbered(ca, 1, node));
-        NamespaceEditor.NameCheck anyName = (name, kind) -> List.of();
+        NamespaceEditor.NameCheck anyName = (_, _) -> List.of();
         NamespaceEditor.Request seven = TestNamespaces.toApply(
                 new NamespaceDocument(ALPHA, NamespaceSettings.NONE.with(NamespaceKey.QUOTA_NODES, 7)));
         NamespaceEditor.Request nine = TestNamespaces.toApply(
@@ -530,7 +530,7 @@ class NamespaceEditorTest {
     @Test
     void aPrivateKeyInTheKeySet_isNotStored_andStaysUnusable() throws Exception {
         ECKey exposed = new ECKeyGenerator(Curve.P_256).keyID("exposed").generate();
-        JWK valid = JWKSet.parse(new String(keys, UTF_8)).getKeys().get(0);
+        JWK valid = JWKSet.parse(new String(keys, UTF_8)).getKeys().getFirst();
         keys = new JWKSet(List.of(valid, exposed)).toString(false).getBytes(UTF_8);
         TestNamespaces gateway = start();
 
@@ -620,7 +620,7 @@ class NamespaceEditorTest {
         assertThatThrownBy(() -> gateway.editor.apply(
                         TestNamespaces.toApply(new NamespaceDocument(new NamespaceName("beta"), rules)),
                         NamespaceEditor.Step.STORE,
-                        (name, kind) -> List.of()))
+                        (_, _) -> List.of()))
                 .hasMessageContaining("memory budget");
         assertThat(gateway.records.findLatest("beta")).contains(beta);
     }
@@ -663,7 +663,7 @@ class NamespaceEditorTest {
                 {"namespace": "not a name", "content": "", "stored_at": "2030-01-02T03:04:05Z"}""");
         DamagedRecords damaged = new DamagedRecords(store);
 
-        new Namespaces(damaged, (record, before, after) -> {}, TestQuotas.unlimitedBudget(), clock);
+        new Namespaces(damaged, (_, _, _) -> {}, TestQuotas.unlimitedBudget(), clock);
 
         assertThat(damaged.problems()).containsOnlyKeys(ALPHA);
     }

@@ -73,9 +73,9 @@ class NamespaceImportTest {
     private static Path jwks;
 
     private final TestClock clock = new TestClock(NOW);
-    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final Alarms alarms = new Alarms(clock, _ -> {});
     private final TestReloader.RecordingListener reloadListener = new TestReloader.RecordingListener();
-    private final TrustPolicies policies = new TrustPolicies((holder, serial) -> false);
+    private final TrustPolicies policies = new TrustPolicies((_, _) -> false);
     private final List<String> policyEvents = new ArrayList<>();
     private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
     private final TestNamespaces.Store store = new TestNamespaces.Store();
@@ -427,13 +427,13 @@ class NamespaceImportTest {
     @Test
     void aNamespace_isNotServedWhileTheCallbackFails() {
         policies.onServed(
-                name -> {
+                _ -> {
                     throw new IllegalStateException("injected failure");
                 },
-                name -> {});
+                _ -> {});
         start();
         assertThat(policies.served()).isEmpty();
-        policies.onServed(name -> {}, name -> {});
+        policies.onServed(_ -> {}, _ -> {});
         namespaces.served.update();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
     }

@@ -52,10 +52,10 @@ public final class TestNamespaces implements Reloadable {
         Teams teams;
         SecureRandom random = new SecureRandom();
         try {
-            records = new Namespaces(store, (record, before, after) -> {}, quotas.budget(), clock);
+            records = new Namespaces(store, (_, _, _) -> {}, quotas.budget(), clock);
             teams = new Teams(store, records, quotas.budget(), random);
-            JoinTokens tokens = new JoinTokens(store, quotas.budget(), name -> {}, random, clock);
-            Identities identities = new Identities(store, tokens, quotas.budget(), name -> {}, name -> {}, clock);
+            JoinTokens tokens = new JoinTokens(store, quotas.budget(), _ -> {}, random, clock);
+            Identities identities = new Identities(store, tokens, quotas.budget(), _ -> {}, _ -> {}, clock);
             ManagedNamespaces managed = new ManagedNamespaces(records, Optional.empty(), () -> "", random, clock);
             state = new EnrollmentState(
                     managed, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
@@ -73,12 +73,7 @@ public final class TestNamespaces implements Reloadable {
     /** Returns a request by an administrator of all namespaces to create or update a namespace. */
     public static NamespaceEditor.Request toApply(NamespaceDocument document) {
         return new NamespaceEditor.Request(
-                new Administrator("ana", List.of()),
-                document,
-                NamespaceEditor.Mode.APPLY,
-                record -> true,
-                key -> true,
-                null);
+                new Administrator("ana", List.of()), document, NamespaceEditor.Mode.APPLY, _ -> true, _ -> true, null);
     }
 
     /** Returns the document of a namespace with an external CA and no settings. */
@@ -138,7 +133,7 @@ public final class TestNamespaces implements Reloadable {
                             > 1_500_000) {
                 throw new IOException("no space");
             }
-            writes.forEach(change -> rows.row(change.kind()).compute(change.key(), (key, old) -> change.replacement()));
+            writes.forEach(change -> rows.row(change.kind()).compute(change.key(), (_, _) -> change.replacement()));
             return true;
         }
     }

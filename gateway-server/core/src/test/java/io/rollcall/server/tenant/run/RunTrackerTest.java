@@ -76,20 +76,20 @@ class RunTrackerTest {
     @Test
     void eachEpoch_isOneRun_andOnlyTheLatestFiftyAreKept() {
         perform("join 1, fail 1, reset 1");
-        assertThat(log.runs().get(0).duration(now)).contains(Duration.ofSeconds(1));
+        assertThat(log.runs().getFirst().duration(now)).contains(Duration.ofSeconds(1));
 
         for (int i = 0; i < 50; i++) {
             perform("join 1, stop 1, reset 1");
         }
 
         assertThat(log.runs()).hasSize(50).allMatch(run -> run.outcome() == Run.Outcome.FINISHED);
-        assertThat(log.runs().get(0).epoch()).isEqualTo(2);
+        assertThat(log.runs().getFirst().epoch()).isEqualTo(2);
     }
 
     @Test
     void aNewOwner_continuesTheStoredRun() {
         perform("join 1, join 2, fail 2");
-        Run stored = log.runs().get(0);
+        Run stored = log.runs().getFirst();
 
         tracker = newTracker();
         perform("stop 1");
@@ -110,8 +110,8 @@ class RunTrackerTest {
         log = stored;
         tracker = newTracker();
 
-        assertThat(log.runs().get(0).summary()).isEqualTo("no gateway recorded its end");
-        assertThat(log.runs().get(0).duration(now)).isEmpty();
+        assertThat(log.runs().getFirst().summary()).isEqualTo("no gateway recorded its end");
+        assertThat(log.runs().getFirst().duration(now)).isEmpty();
     }
 
     private RunTracker newTracker() {

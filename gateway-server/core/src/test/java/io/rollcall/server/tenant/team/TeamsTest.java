@@ -63,7 +63,7 @@ class TeamsTest {
             }
         };
         GatewayBudget budget = TestQuotas.unlimitedBudget();
-        Namespaces namespaces = new Namespaces(racing, (record, before, after) -> {}, budget, Clock.systemUTC());
+        Namespaces namespaces = new Namespaces(racing, (_, _, _) -> {}, budget, Clock.systemUTC());
         return new Gateway(namespaces, new Teams(racing, namespaces, budget, new SecureRandom()));
     }
 
@@ -177,7 +177,7 @@ class TeamsTest {
             return "ok";
         } catch (ChangeRefusedException e) {
             return e.reason();
-        } catch (WriteConflictException e) {
+        } catch (WriteConflictException _) {
             return "conflict";
         } catch (IOException e) {
             throw new UncheckedIOException(e);

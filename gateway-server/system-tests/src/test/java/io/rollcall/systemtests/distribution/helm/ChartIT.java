@@ -151,7 +151,7 @@ class ChartIT {
     void d3_anUpgradeWithoutAReadyPod_neitherAddsNorRemovesTheExpectation() throws Exception {
         // No image is loaded, so no pod becomes ready, and the check's Job could not run.
         String upgrade = "helm upgrade --install rollcall chart --no-hooks" + options();
-        try (Cluster cluster = new Cluster(shell)) {
+        try (Cluster _ = new Cluster(shell)) {
             assertThat(shell.run(upgrade)).contains("run \"helm upgrade\" once");
             shell.run(upgrade);
             assertThat(get("configmap/rollcall", "{.data}")).doesNotContain("expect-store");
@@ -269,7 +269,7 @@ class ChartIT {
                   loadBalancerClass: example.org/internal
                   loadBalancerSourceRanges: [192.0.2.0/24]
                 """;
-        try (Cluster cluster = new Cluster(shell)) {
+        try (Cluster _ = new Cluster(shell)) {
             shell.run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
             shell.run("helm install rollcall chart" + options(values));
             shell.run("kubectl wait --for=create --timeout=80s pod/discovery-0");

@@ -79,7 +79,7 @@ class KubernetesGuideIT {
     private void createSecretsAndValues() throws Exception {
         follow("Install the chart", 0);
         follow("Install the chart", 1);
-        values = Guide.ENROLLMENT.blocks("Monitor and restrict access").get(0)
+        values = Guide.ENROLLMENT.blocks("Monitor and restrict access").getFirst()
                 + Guide.OWN_CA.blocks("Install the chart").get(2);
     }
 
@@ -96,7 +96,7 @@ class KubernetesGuideIT {
         // The default resources must fit three namespaces, including the one that is added below.
         values += Guide.OWN_CA
                 .blocks("Add a tenant on Kubernetes")
-                .get(0)
+                .getFirst()
                 .replace("beta-", "alpha-")
                 .replace("beta", "gamma");
         assertThatTheRestrictedLevelIsEnforced();
@@ -300,7 +300,7 @@ class KubernetesGuideIT {
     private void addATenant(Pod pod) throws Exception {
         Node node = credentials.node("beta", "beta", 1);
         assertThat(node.isAdmitted(pod)).isFalse();
-        values += Guide.OWN_CA.blocks("Add a tenant on Kubernetes").get(0);
+        values += Guide.OWN_CA.blocks("Add a tenant on Kubernetes").getFirst();
         follow("Add a tenant on Kubernetes", 1);
         await().until(() -> node.isAdmitted(pod));
         assertThat(follow("Add a tenant on Kubernetes", 2)).doesNotContainIgnoringCase("warning");
@@ -376,7 +376,7 @@ class KubernetesGuideIT {
     }
 
     private void assertThatTheProbesAllowForAnEtcdOutage(EtcdProcess etcd, Node node) throws Exception {
-        etcd.members().get(0).kill();
+        etcd.members().getFirst().kill();
         Pod running = gateway(0);
         await().until(() -> !Https.probe("https://" + running.address() + ":8443/readyz"));
 
@@ -389,7 +389,7 @@ class KubernetesGuideIT {
                 .isTrue();
         assertThat(node.list(running)).contains(node.id());
 
-        etcd.members().get(0).start();
+        etcd.members().getFirst().start();
         run("kubectl -n rollcall wait --for=condition=Ready --timeout=170s pod/rollcall-1");
         assertThat(waiting.restarts()).isZero();
     }

@@ -67,7 +67,7 @@ record Node(int id, Credential credential, String token, Path gatewayCa) {
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
         ManagedChannel channel = NettyChannelBuilder.forAddress(pod.address(), 8090)
                 .overrideAuthority(Credentials.SERVICE_HOST)
-                .proxyDetector(address -> null)
+                .proxyDetector(_ -> null)
                 .sslContext(GrpcSslContexts.forClient()
                         .trustManager(gatewayCa.toFile())
                         .keyManager(credential.key(), credential.certificate())

@@ -16,10 +16,9 @@ final class RecordedStream extends ServletOutputStream {
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
     RecordedStream(EventStream stream) throws IOException {
-        ServletResponse response = Reflection.newProxy(ServletResponse.class, (proxy, method, arguments) -> this);
+        ServletResponse response = Reflection.newProxy(ServletResponse.class, (_, _, _) -> this);
         stream.start(Reflection.newProxy(
-                AsyncContext.class,
-                (proxy, method, arguments) -> method.getName().equals("getResponse") ? response : null));
+                AsyncContext.class, (_, method, _) -> method.getName().equals("getResponse") ? response : null));
         stream.onWritePossible();
     }
 

@@ -34,7 +34,7 @@ public final class FairExecutor {
 
     public void execute(Requester caller, Runnable task) {
         synchronized (this) {
-            waiting.computeIfAbsent(caller, key -> new ArrayDeque<>()).add(task);
+            waiting.computeIfAbsent(caller, _ -> new ArrayDeque<>()).add(task);
         }
         startTasks();
     }

@@ -74,8 +74,8 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
                 .toList();
         return withKeys.stream()
                 .filter(ca -> !now.isBefore(ca.signsFrom()))
-                .reduce((older, newer) -> newer)
-                .orElse(withKeys.get(0));
+                .reduce((_, newer) -> newer)
+                .orElse(withKeys.getFirst());
     }
 
     /**
@@ -83,7 +83,7 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
      * switched to the new CA yet.
      */
     public Authority newest() {
-        return authorities().get(authorities().size() - 1);
+        return authorities().getLast();
     }
 
     public boolean isRotating(Instant now) {
@@ -95,7 +95,8 @@ public record ManagedNamespace(String name, String id, NamespaceSettings setting
      * step of a rotation. The version of an up-to-date identity starts with this text.
      */
     public String caVersion(Instant now) {
-        return trusted(now).get(0).generation() + "." + signing(now).generation() + "." + newest().generation() + "-";
+        return trusted(now).getFirst().generation() + "." + signing(now).generation() + "." + newest().generation()
+                + "-";
     }
 
     /**

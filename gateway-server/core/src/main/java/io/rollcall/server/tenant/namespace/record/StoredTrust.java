@@ -90,7 +90,7 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
                 chunks.accept(chunk, part);
                 keys.add(chunk);
             }
-            files.put(key, new Content(parts.get(0), keys));
+            files.put(key, new Content(parts.getFirst(), keys));
         });
         Map<String, String> options = new LinkedHashMap<>(trust.options());
         options.remove(ExternalTrust.FORCE);
