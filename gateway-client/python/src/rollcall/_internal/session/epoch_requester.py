@@ -45,7 +45,7 @@ class EpochRequester:
         self._view = view
         self._presumed_running_until = time.monotonic()  # A node timeout after the last successful probe.
         # The members that have accepted a probe of this node, but that the gateway does not show as such. The report
-        # may have been lost, and an older gateway ignores it.
+        # may have been lost.
         self._unrecorded: List[pb.ProbeTarget] = []
         self._changed = threading.Condition()  # Guards the fields below, and is never held during a call.
         self._wait: Optional[_Wait] = None

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * The body of a request. Its nullable components, its flags and its lists may be omitted. An omitted flag is false, and
  * an omitted list is empty. The gateway refuses any other field.
  */
-@JsonInclude(JsonInclude.Include.NON_NULL) // An older gateway refuses a newer field even if it is null.
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public interface Request {
     /** The body of a request that has no fields. */
     record Empty() implements Request {}

@@ -3,7 +3,6 @@ package io.rollcall.net;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -30,8 +29,6 @@ public final class Host {
      */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
 
-    // Matches text that may be an IPv6 address. The pattern requires the address to start with a hex digit or a colon,
-    // so that InetAddress.getByName() parses the text as a literal and never queries DNS.
     private static final Pattern IPV6 =
             Pattern.compile("(?<address>[0-9A-Fa-f:][0-9A-Fa-f:.]{1,44})(%(?<zone>[A-Za-z0-9._-]{1,32}))?");
 
@@ -151,8 +148,8 @@ public final class Host {
         }
         InetAddress address;
         try {
-            address = InetAddress.getByName(parts.group("address"));
-        } catch (UnknownHostException e) {
+            address = InetAddress.ofLiteral(parts.group("address"));
+        } catch (IllegalArgumentException e) {
             throw new BadAddressException(text, EXPECTED, e);
         }
         String zone = parts.group("zone");

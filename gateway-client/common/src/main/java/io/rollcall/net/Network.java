@@ -34,12 +34,7 @@ public record Network(InetAddress baseAddress, int bits) {
         if (!Host.isIpAddress(host)) {
             throw new BadAddressException(text, expected);
         }
-        InetAddress address;
-        try {
-            address = InetAddress.getByName(host);
-        } catch (UnknownHostException e) {
-            throw new BadAddressException(text, expected, e);
-        }
+        InetAddress address = InetAddress.ofLiteral(host);
         String bits = parts.group("bits");
         int maxBits = bitsOf(address);
         int prefixLength = bits == null ? maxBits : Integer.parseInt(bits);

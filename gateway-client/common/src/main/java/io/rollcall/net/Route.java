@@ -171,7 +171,7 @@ public record Route(HostPort server, Optional<HostPort> proxy) {
 
     /** Returns at least 1, because a socket takes 0 for no timeout. */
     private static int millisUntil(long deadline) {
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (deadline - System.nanoTime()) / 1_000_000));
+        return Math.clamp((deadline - System.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
     }
 
     /** Returns the proxy in the form that a {@link ProxySelector} returns. */

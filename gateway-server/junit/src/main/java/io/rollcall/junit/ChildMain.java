@@ -16,9 +16,7 @@ final class ChildMain {
     private ChildMain() {}
 
     public static void main(String[] arguments) throws ReflectiveOperationException {
-        Thread watcher = new Thread(ChildMain::endWithParent, "parent-watcher");
-        watcher.setDaemon(true);
-        watcher.start();
+        Thread.ofPlatform().name("parent-watcher").daemon().start(ChildMain::endWithParent);
         Class.forName("io.rollcall.server.app.command.Main")
                 .getMethod("main", String[].class)
                 .invoke(null, (Object) arguments);

@@ -83,7 +83,7 @@ final class SharedResources {
 
     private long nanosUntilRefresh() {
         long encodingNanos = encodingTime.nanos() - encodingNanosAtRefresh;
-        long interval = Longs.constrainToRange(
+        long interval = Math.clamp(
                 ENCODING_TIME_MULTIPLIER * encodingNanos,
                 MIN_REFRESH_INTERVAL.toNanos(),
                 MAX_REFRESH_INTERVAL.toNanos());

@@ -30,12 +30,11 @@ public final class XdsReport {
     }
 
     private static String name(@Nullable Caller client) {
-        if (client instanceof NodeCaller node) {
-            return "node " + node.node();
-        }
-        if (client instanceof OperatorCaller operator) {
-            return "operator " + operator.name();
-        }
-        return client instanceof ReaderCaller reader ? "reader " + reader.name() : "a client";
+        return switch (client) {
+            case NodeCaller(_, var node) -> "node " + node;
+            case OperatorCaller(_, var name) -> "operator " + name;
+            case ReaderCaller(_, var name) -> "reader " + name;
+            case null -> "a client";
+        };
     }
 }

@@ -114,14 +114,8 @@ final class PeerCheck {
         if (shared.isPresent()) {
             return CompletableFuture.completedFuture(shared);
         }
-        return CompletableFuture.supplyAsync(() -> connector.apply(probeAddress(peer)), PeerCheck::startDaemon)
+        return CompletableFuture.supplyAsync(() -> connector.apply(probeAddress(peer)), Thread::startVirtualThread)
                 .completeOnTimeout(Optional.of("the check timed out"), timeout.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private static void startDaemon(Runnable task) {
-        Thread thread = new Thread(task, "peer-check");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static HostPort probeAddress(Node peer) {

@@ -6,7 +6,6 @@ import io.rollcall.admin.EventTypes.Event;
 import io.rollcall.admin.EventTypes.EventList;
 import io.rollcall.admin.EventTypes.Incident;
 import io.rollcall.admin.EventTypes.IncidentList;
-import io.rollcall.admin.EventTypes.Run;
 import io.rollcall.admin.EventTypes.RunList;
 import io.rollcall.admin.NamespaceTypes.NamespaceList;
 import io.rollcall.admin.NamespaceTypes.NamespaceSummary;
@@ -130,7 +129,7 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
         // Run the requests on another thread, so that --wait is a hard limit. Their own timeouts and retries could
         // exceed it by more than a minute.
         FutureTask<Integer> task = new FutureTask<>(this::show);
-        new Thread(task, "status").start();
+        Thread.ofPlatform().name("status").start(task);
         try {
             return task.get(wait.plus(LAST_REQUEST_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
@@ -270,18 +269,8 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
                 _ -> describeGoal());
         print(status, () -> api.get(path("nodes"), NodeList.class).value().nodes(), api.age());
         if (!output.isJson() && status.value().cluster().epoch() > 1) {
-            new StatusText(output).printRuns(runs(api));
-        }
-    }
-
-    private List<Run> runs(AdminClient api) {
-        try {
-            return api.get(path("runs"), RunList.class).value().runs();
-        } catch (AdminException e) {
-            if (!e.reason().equals("not_found")) {
-                throw e;
-            }
-            return List.of(); // An older gateway records no runs.
+            new StatusText(output)
+                    .printRuns(api.get(path("runs"), RunList.class).value().runs());
         }
     }
 

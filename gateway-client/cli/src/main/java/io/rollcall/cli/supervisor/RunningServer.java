@@ -40,8 +40,7 @@ final class RunningServer {
         HealthCheck check = new HealthCheck(recipe, log);
         health = check.health();
         process = Subprocess.startServer(recipe.command(), variables.apply(role));
-        checker = new Thread(() -> runChecks(check, variables), "check");
-        checker.start();
+        checker = Thread.ofPlatform().name("check").start(() -> runChecks(check, variables));
     }
 
     private void runChecks(HealthCheck check, Function<Role, Map<String, String>> variables) {

@@ -230,10 +230,8 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         getLogger().severe("Rollcall is shutting down this member, because " + reason);
         // Shut down on a new thread. This method runs on the session's thread, which must not be blocked for as long as
         // a graceful shutdown takes to migrate the member's partitions.
-        Thread thread = new Thread(this::leave, "rollcall-hazelcast-shutdown");
         // With a daemon thread, the JVM could exit with code 0 before this thread has finished.
-        thread.setDaemon(false);
-        thread.start();
+        Thread.ofPlatform().name("rollcall-hazelcast-shutdown").daemon(false).start(this::leave);
     }
 
     private void leave() {

@@ -153,10 +153,8 @@ final class Membership implements AutoCloseable {
             log.error("Rollcall node %d is disconnecting from its cluster, because %s", member.nodeId(), reason);
             // Disconnect on another thread. This method runs in the session's callback, and disconnecting waits for the
             // session to close.
-            Thread thread = new Thread(this::disconnect, "rollcall-disconnect");
             // With a daemon thread, the JVM could exit with code 0 before this thread has finished.
-            thread.setDaemon(false);
-            thread.start();
+            Thread.ofPlatform().name("rollcall-disconnect").daemon(false).start(this::disconnect);
         }
     }
 

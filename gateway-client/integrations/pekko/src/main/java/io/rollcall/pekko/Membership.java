@@ -186,6 +186,6 @@ final class Membership implements Extension {
      * dispatchers.
      */
     private void startThread(Runnable task) {
-        new Thread(task, system.name() + "-rollcall").start();
+        Thread.ofPlatform().name(system.name() + "-rollcall").start(task);
     }
 }

@@ -106,7 +106,7 @@ public final class RatisMember implements Closeable {
             storageLock = MemberStorage.lock(settings.directory());
             membership = join(gateway, hasPeerTls ? settings.withPeerTls(gateway.peerTls()) : settings);
             RatisMember member = new RatisMember(storageLock, gateway, membership);
-            new Thread(member::run, "rollcall-ratis").start();
+            Thread.ofPlatform().name("rollcall-ratis").start(member::run);
             return member;
         } catch (Throwable e) {
             try (Closeable _ = storageLock;

@@ -174,18 +174,7 @@ public final class GatewayFixture implements AutoCloseable {
         for (List<TestNode> batch : Lists.partition(nodes, 100)) {
             incarnation++;
             batch.stream()
-                    .map(node -> namespace.submit(new RegisterNode(
-                            NodeId.of(node.id()),
-                            node.details(),
-                            incarnation,
-                            0,
-                            Registrations.UNBOUNDED,
-                            gateway.clock.instant(),
-                            node.role(),
-                            BootstrapPolicy.ONCE,
-                            leaseTiming,
-                            nodesHaveDisks,
-                            false)))
+                    .map(node -> namespace.submit(new RegisterNode(NodeId.of(node.id()), node.details(), new RegisterNode.Intent(incarnation, 0, node.role(), nodesHaveDisks, false), new RegisterNode.Settings(Registrations.UNBOUNDED, BootstrapPolicy.ONCE, leaseTiming), gateway.clock.instant())))
                     .toList()
                     .forEach(CompletableFuture::join);
             List<LeaseVerdict> expired = new ArrayList<>();

@@ -138,18 +138,7 @@ class NodeListTest extends GatewayConsoleTest {
     void h1_aRevocation_retiresAMissingMember_evenIfAnEarlierAttemptWasInterrupted() throws IOException {
         NamespaceRegistry alpha = fixture.gateway.registry.of(new NamespaceName("alpha"));
         for (int id = 2; id <= 3; id++) {
-            alpha.submit(new RegisterNode(
-                            NodeId.of(id),
-                            TestNode.node(id).details(),
-                            7,
-                            1,
-                            Registrations.UNBOUNDED,
-                            Instant.now(),
-                            NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE,
-                            TestSettings.TIMING,
-                            true,
-                            true))
+            alpha.submit(new RegisterNode(NodeId.of(id), TestNode.node(id).details(), new RegisterNode.Intent(7, 1, NodeRole.MEMBER, true, true), Registrations.SETTINGS, Instant.now()))
                     .join();
         }
         assertThat(post("alpha/evict", "2", "3")).startsWith("200");

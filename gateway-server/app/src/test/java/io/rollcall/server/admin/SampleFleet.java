@@ -187,18 +187,7 @@ public final class SampleFleet {
         BootstrapPolicy policy = run == null ? BootstrapPolicy.ONCE : BootstrapPolicy.WHEN_EMPTY;
         submit(
                 name,
-                new RegisterNode(
-                        NodeId.of(id),
-                        details.inRun(run),
-                        ++incarnation,
-                        0,
-                        Registrations.UNBOUNDED,
-                        now(),
-                        role,
-                        policy,
-                        TIMING,
-                        false,
-                        false));
+                new RegisterNode(NodeId.of(id), details.inRun(run), new RegisterNode.Intent(++incarnation, 0, role, false, false), new RegisterNode.Settings(Registrations.UNBOUNDED, policy, TIMING), now()));
     }
 
     private Session session(String name, int id) {

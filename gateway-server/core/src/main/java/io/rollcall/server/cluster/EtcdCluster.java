@@ -124,6 +124,7 @@ final class EtcdCluster implements Cluster {
         // OwnershipLoop and EtcdMaintenance each get their own thread, because both can block while they call etcd.
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
         SharedTimer maintenanceTimer = new SharedTimer("gateway-etcd");
+        // These threads keep the slots' ownership alive, so they must not wait for a busy virtual thread.
         ExecutorService background = Executors.newCachedThreadPool(SharedExecutors.daemon("gateway-claim-check"));
 
         // The stores, and the objects that track the keys that other gateways write to etcd

@@ -39,13 +39,13 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
 
     /** Returns the decision for a session's first registration in the current epoch. Call {@link #checkEpoch} first. */
     static BootstrapDecision of(RegisterNode request, Session session, NamespaceState state) {
-        if (request.details().run() != null && request.memberOfEpoch() == 0) {
-            requireRepeatable(request.policy(), state.bootstrap());
+        if (request.details().run() != null && request.intent().memberOfEpoch() == 0) {
+            requireRepeatable(request.settings().policy(), state.bootstrap());
         }
         Bootstrap current = state.bootstrap();
-        if (current.confirmed() && request.memberOfEpoch() > current.epoch()) {
+        if (current.confirmed() && request.intent().memberOfEpoch() > current.epoch()) {
             // The confirmed epoch comes from a backup or a snapshot, and has ended since (B7, B11).
-            return request.role().isLeaderEligible() ? adopt(current, request) : join(current);
+            return request.intent().role().isLeaderEligible() ? adopt(current, request) : join(current);
         }
         BootstrapDecision decision = current.confirmed()
                 ? afterConfirmation(request, session, state)
@@ -80,7 +80,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
      */
     private static void requireAbleToWait(RegisterNode request, Bootstrap current) {
         String situation = "run: epoch " + current.epoch() + " belongs to " + current.describeRun();
-        if (request.memberOfEpoch() != 0) {
+        if (request.intent().memberOfEpoch() != 0) {
             // The node is already a member of a cluster, but the registry has given that cluster's epoch number to a
             // different run. This can happen after the registry has lost its data. If the other run has confirmed its
             // bootstrap, the node is refused. Otherwise it is accepted, because a returning member takes precedence
@@ -89,7 +89,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
                 throw Refusal.EPOCH_ENDED.because(
                         situation + "; leave the old cluster, and then register as a new node");
             }
-        } else if (!request.role().isJoining() || request.hasDisk()) {
+        } else if (!request.intent().role().isJoining() || request.intent().hasDisk()) {
             throw Refusal.RUN_CONFLICT.because(situation + ", and a node with a disk or without the ready step cannot"
                     + " wait for another run; use a separate namespace, or reset the cluster after that run has ended");
         }
@@ -100,9 +100,9 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
      * new grant only if the policy is when-empty and the confirmed cluster is gone (B4).
      */
     private static BootstrapDecision afterConfirmation(RegisterNode request, Session session, NamespaceState state) {
-        boolean mayBootstrapAgain = request.policy() == BootstrapPolicy.WHEN_EMPTY
-                && request.role() == NodeRole.JOINING
-                && request.memberOfEpoch() == 0
+        boolean mayBootstrapAgain = request.settings().policy() == BootstrapPolicy.WHEN_EMPTY
+                && request.intent().role() == NodeRole.JOINING
+                && request.intent().memberOfEpoch() == 0
                 && isClusterGoneAfter(request, session, state);
         return mayBootstrapAgain ? grant(state.bootstrap().next(), session, request) : join(state.bootstrap());
     }
@@ -116,7 +116,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         Draft trial = new Draft(state);
         trial.register(request.newNode(session, state.bootstrap().epoch()), request.now());
         return trial.state().isClusterGone()
-                && EpochWait.in(trial.state(), request.policy()).isEmpty();
+                && EpochWait.in(trial.state(), request.settings().policy()).isEmpty();
     }
 
     private static BootstrapDecision beforeConfirmation(RegisterNode request, Session session, NamespaceState state) {
@@ -128,11 +128,11 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         // The registering node may have the same ID as the holder of the grant, and then replaces the holder's session.
         // If that session has not reported ready yet, its bootstrap has failed, and the next epoch begins (B3).
         Bootstrap remaining = replacesHolder && isHolderJoining ? current.next() : current;
-        requireNotEnded(request.memberOfEpoch(), remaining);
-        if (!request.role().isLeaderEligible()) {
+        requireNotEnded(request.intent().memberOfEpoch(), remaining);
+        if (!request.intent().role().isLeaderEligible()) {
             return join(remaining);
         }
-        if (request.memberOfEpoch() != 0) {
+        if (request.intent().memberOfEpoch() != 0) {
             return adopt(current, request);
         }
         if (holder.isEmpty() || replacesHolder) {

@@ -20,6 +20,15 @@ public sealed interface Change {
         return Optional.empty();
     }
 
+    /** Returns the node that has changed or was removed, or empty for a change of the namespace's own state. */
+    default Optional<NodeId> nodeId() {
+        return switch (this) {
+            case NodeChanged(var node, _) -> Optional.of(node.id());
+            case NodeRemoved(_, var node, _) -> Optional.of(node);
+            case LeaderChanged _, BootstrapChanged _ -> Optional.empty();
+        };
+    }
+
     /**
      * A node registered, or its status or details changed.
      *

@@ -48,7 +48,7 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode, long de
     }
 
     static int limitPerNode(int nodes) {
-        return Math.max(1, Math.min(MAX_PER_NODE, TOTAL_BUDGET / nodes));
+        return Math.clamp(TOTAL_BUDGET / nodes, 1, MAX_PER_NODE);
     }
 
     /**

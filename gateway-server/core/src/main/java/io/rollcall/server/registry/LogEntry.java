@@ -17,14 +17,11 @@ public record LogEntry(Change change, long epoch) {
 
     /** Returns the approximate size in memory, in bytes. */
     public int estimatedBytes() {
-        if (change instanceof Change.NodeChanged changed) {
-            return FIXED_BYTES + changed.node().details().estimatedBytes();
-        } else if (change instanceof Change.BootstrapChanged changed) {
-            return FIXED_BYTES
-                    + Strings.nullToEmpty(changed.bootstrap().listedMembers()).length()
-                    + changed.bootstrap().precautions().estimatedBytes();
-        }
-        return FIXED_BYTES;
+        return FIXED_BYTES + switch (change) {
+            case Change.NodeChanged(var node, _) -> node.details().estimatedBytes();
+            case Change.BootstrapChanged(_, var bootstrap) -> Strings.nullToEmpty(bootstrap.listedMembers()).length() + bootstrap.precautions().estimatedBytes();
+            case Change.NodeRemoved _, Change.LeaderChanged _ -> 0;
+        };
     }
 
     /**
@@ -32,7 +29,7 @@ public record LogEntry(Change change, long epoch) {
      * that holds the namespace's own state is not counted.
      */
     public int rows() {
-        return change instanceof Change.NodeChanged || change instanceof Change.NodeRemoved ? 1 : 0;
+        return change.nodeId().isPresent() ? 1 : 0;
     }
 
     public long revision() {

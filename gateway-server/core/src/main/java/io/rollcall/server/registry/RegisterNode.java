@@ -19,29 +19,9 @@ import java.util.Optional;
  * Registers a node, or handles the retry of a registration whose reply was lost. {@link BootstrapDecision} decides
  * whether the node receives the bootstrap grant, which is the permission to create the cluster.
  *
- * @param incarnationNumber the incarnation (session id) chosen by the client, or 0 if the client sent none
- * @param memberOfEpoch the bootstrap epoch of the cluster that the node already belongs to, or 0 if there is no such
- *     cluster. A node that already belongs to a cluster never receives the bootstrap grant
- * @param quotas the namespace's quotas
  * @param now the wall-clock time, for display
- * @param timing the heartbeat interval and node timeout of a new session. A repeated registration keeps the values that
- *     its session already has (T1)
- * @param hasDisk whether the node keeps its cluster's state on disk
- * @param isExclusive whether the registration is refused if the node has another active session, instead of replacing
- *     that session (S3)
  */
-public record RegisterNode(
-        NodeId id,
-        NodeDetails details,
-        long incarnationNumber,
-        long memberOfEpoch,
-        NodeQuotas quotas,
-        Instant now,
-        NodeRole role,
-        BootstrapPolicy policy,
-        LeaseTiming timing,
-        boolean hasDisk,
-        boolean isExclusive)
+public record RegisterNode(NodeId id, NodeDetails details, Intent intent, Settings settings, Instant now)
         implements Command<RegisterNode.Registration> {
 
     /**
@@ -49,6 +29,22 @@ public record RegisterNode(
      * another node leaves or fails.
      */
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
+
+    /**
+     * The session that the node asks for.
+     *
+     * @param incarnationNumber the incarnation (session id) chosen by the client, or 0 if the client sent none
+     * @param memberOfEpoch the epoch of the cluster that the node already belongs to, or 0. Such a node never receives
+     *     the bootstrap grant
+     * @param hasDisk whether the node keeps its cluster's state on disk
+     * @param isExclusive whether the registration is refused if the node has another active session, instead of
+     *     replacing that session (S3)
+     */
+    public record Intent(
+            long incarnationNumber, long memberOfEpoch, NodeRole role, boolean hasDisk, boolean isExclusive) {}
+
+    /** The namespace's settings. A repeated registration keeps the timing that its session already has (T1). */
+    public record Settings(NodeQuotas quotas, BootstrapPolicy policy, LeaseTiming timing) {}
 
     /**
      * @param isNew whether the registration started a new session, as opposed to updating an existing one
@@ -73,8 +69,8 @@ public record RegisterNode(
 
     @Override
     public Map<String, Object> parameters() {
-        Number incarnation = Incarnation.unsigned(incarnationNumber);
-        return Map.of("node", id.value(), "incarnation", incarnation, "member_of_epoch", memberOfEpoch);
+        Number incarnation = Incarnation.unsigned(intent.incarnationNumber());
+        return Map.of("node", id.value(), "incarnation", incarnation, "member_of_epoch", intent.memberOfEpoch());
     }
 
     /**
@@ -98,19 +94,19 @@ public record RegisterNode(
     public Registration decide(Draft draft) {
         NamespaceState before = draft.state();
         Optional<Node> existing = before.live(id);
-        checkMetadataQuota(before, id, details, quotas);
+        checkMetadataQuota(before, id, details, settings.quotas());
         Optional<Node> repeated = existing.filter(this::isSameSession);
         if (repeated.isEmpty()) {
             checkSessionNotEnded(before);
             checkNodeQuotas(before);
-        } else if (repeated.get().role().isLeaderEligible() != role.isLeaderEligible()) {
+        } else if (repeated.get().role().isLeaderEligible() != intent.role().isLeaderEligible()) {
             throw Refusal.BAD_FIELD.because(
                     "leader_ineligible: cannot change during a session; register with a new incarnation");
         } else if (!Objects.equals(repeated.get().details().run(), details.run())) {
             throw Refusal.BAD_FIELD.because("run: cannot change during a session; register with a new incarnation");
         }
-        BootstrapDecision.checkEpoch(memberOfEpoch, policy, before);
-        if (isExclusive && repeated.isEmpty()) {
+        BootstrapDecision.checkEpoch(intent.memberOfEpoch(), settings.policy(), before);
+        if (intent.isExclusive() && repeated.isEmpty()) {
             existing.ifPresent(other -> checkReplaceable(other, before));
         }
         // A registration of an existing session is only a retry if the epoch is still the same. After the epoch has
@@ -126,8 +122,11 @@ public record RegisterNode(
         Instant joinedAt = repeated.or(() -> existing.filter(node -> isStillJoining(node, before)))
                 .map(Node::joinedAt)
                 .orElse(now);
-        LeaseTiming kept = repeated.map(Node::timing).orElse(timing);
-        apply(draft, decision, new Node(session, details, NodeStatus.ACTIVE, now, epoch, joinedAt, 0, role, kept));
+        LeaseTiming kept = repeated.map(Node::timing).orElse(settings.timing());
+        apply(
+                draft,
+                decision,
+                new Node(session, details, NodeStatus.ACTIVE, now, epoch, joinedAt, 0, intent.role(), kept));
         boolean isIncarnationOnly = draft.entries().size() == 1
                 && existing.filter(this::isUnchanged).isPresent();
         return registered(draft, repeated.isEmpty(), decision.outcome() == Outcome.GRANT, isIncarnationOnly);
@@ -139,7 +138,12 @@ public record RegisterNode(
             draft.removeLegacyNodes(now);
         }
         draft.register(node, now);
-        draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
+        draft.set(
+                decision.after()
+                        .withMember(intent.hasDisk()
+                                && intent.memberOfEpoch() != 0
+                                && intent.role().isLeaderEligible()),
+                now);
         recordListedMembers(draft, decision.outcome() == Outcome.ADOPT);
         if (decision.outcome() == Outcome.ADOPT && !before.confirmed()) {
             // The registering node is a member of an existing cluster that the registry did not know. If another node
@@ -152,7 +156,7 @@ public record RegisterNode(
                     .filter(holder -> !holder.id().equals(id))
                     .ifPresent(holder -> draft.reset(holder, now));
         }
-        if (decision.outcome() == Outcome.GRANT && !role.isJoining()) {
+        if (decision.outcome() == Outcome.GRANT && !intent.role().isJoining()) {
             // A node that does not use the ready step may be a legacy client, which expects the bootstrap node to be
             // the first leader. Record the node as the leader without waiting for a leader report (B6).
             draft.set(draft.state().leader().withBootstrapNode(node.session(), now));
@@ -166,7 +170,7 @@ public record RegisterNode(
             draft.put(updated);
             recordListedMembers(draft, false);
         }
-        return registered(draft, false, memberOfEpoch == 0 && mayHaveMissedGrant(node, draft.state()), false);
+        return registered(draft, false, intent.memberOfEpoch() == 0 && mayHaveMissedGrant(node, draft.state()), false);
     }
 
     /**
@@ -190,7 +194,7 @@ public record RegisterNode(
     }
 
     private boolean isSameSession(Node node) {
-        return node.session().incarnation().matches(incarnationNumber);
+        return node.session().incarnation().matches(intent.incarnationNumber());
     }
 
     /**
@@ -204,7 +208,9 @@ public record RegisterNode(
     }
 
     private boolean isUnchanged(Node node) {
-        return node.status() == NodeStatus.ACTIVE && node.details().isRepeatedBy(details) && node.role() == role;
+        return node.status() == NodeStatus.ACTIVE
+                && node.details().isRepeatedBy(details)
+                && node.role() == intent.role();
     }
 
     private Registration registered(Draft draft, boolean isNew, boolean isBootstrapNode, boolean isIncarnationOnly) {
@@ -213,10 +219,10 @@ public record RegisterNode(
     }
 
     private void checkSessionNotEnded(NamespaceState state) {
-        if (incarnationNumber == 0) {
+        if (intent.incarnationNumber() == 0) {
             return;
         }
-        state.endedSessions().of(id, incarnationNumber).ifPresent(reason -> {
+        state.endedSessions().of(id, intent.incarnationNumber()).ifPresent(reason -> {
             throw Refusal.SESSION_ENDED.because("incarnation: this session has ended ("
                     + reason.name().toLowerCase(Locale.ROOT) + "); register with a new incarnation");
         });
@@ -237,17 +243,19 @@ public record RegisterNode(
 
     private void checkNodeQuotas(NamespaceState state) {
         if (state.live(id).isPresent()) {
-            return; // The node is already registered, so this registration does not count against the node quotas.
+            return; // The node is already registered, so this registration does not count against the node
+            // settings.quotas().
         }
-        if (state.liveCount() >= quotas.nodes()) {
+        if (state.liveCount() >= settings.quotas().nodes()) {
             throw quotaExceeded(
                     Refusal.TOO_MANY_NODES,
                     "this namespace has reached its quota of live nodes (live: " + state.liveCount() + ", quota: "
-                            + quotas.nodes()
+                            + settings.quotas().nodes()
                             + "); deregister unused nodes, or ask the administrator to raise quota-nodes");
         }
         int idsUsed = state.endedSessions().byNode().size();
-        if (idsUsed >= quotas.nodeIds() && state.endedSessions().of(id).isEmpty()) {
+        if (idsUsed >= settings.quotas().nodeIds()
+                && state.endedSessions().of(id).isEmpty()) {
             throw quotaExceeded(
                     Refusal.TOO_MANY_NODE_IDS,
                     "node_id: this namespace has already used " + idsUsed
@@ -275,13 +283,13 @@ public record RegisterNode(
     private Incarnation incarnation(NamespaceState state) {
         // If the client sent no incarnation, use the next revision as the incarnation number, because revisions are
         // unique within the namespace.
-        return incarnationNumber == 0
+        return intent.incarnationNumber() == 0
                 ? new Incarnation(state.revision() + 1, true)
-                : new Incarnation(incarnationNumber, false);
+                : new Incarnation(intent.incarnationNumber(), false);
     }
 
     /** Returns the node that this request would register in a new session. */
     Node newNode(Session session, long epoch) {
-        return new Node(session, details, NodeStatus.ACTIVE, now, epoch, now, 0, role, timing);
+        return new Node(session, details, NodeStatus.ACTIVE, now, epoch, now, 0, intent.role(), settings.timing());
     }
 }

@@ -212,11 +212,9 @@ public interface RegistryStore extends AutoCloseable {
         public Map<NodeId, Boolean> changedNodes() {
             Map<NodeId, Boolean> changed = new LinkedHashMap<>();
             for (LogEntry entry : entries) {
-                if (entry.change() instanceof Change.NodeChanged node) {
-                    changed.merge(node.node().id(), node.ended().isPresent(), Boolean::logicalOr);
-                } else if (entry.change() instanceof Change.NodeRemoved removal) {
-                    changed.merge(removal.node(), removal.ended().isPresent(), Boolean::logicalOr);
-                }
+                Change change = entry.change();
+                change.nodeId()
+                        .ifPresent(node -> changed.merge(node, change.ended().isPresent(), Boolean::logicalOr));
             }
             return changed;
         }

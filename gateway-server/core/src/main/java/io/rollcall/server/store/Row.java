@@ -137,17 +137,12 @@ public final class Row<T> {
         /** Returns the stored form of a log entry. */
         public static LogEntryBody of(LogEntry entry) {
             long epoch = entry.epoch();
-            Change change = entry.change();
-            if (change instanceof Change.NodeChanged it) {
-                return new LogEntryBody(epoch, it.node(), null, it.ended().orElse(null), null, null);
-            }
-            if (change instanceof Change.NodeRemoved it) {
-                return new LogEntryBody(epoch, null, it.node(), it.ended().orElse(null), null, null);
-            }
-            if (change instanceof Change.LeaderChanged it) {
-                return new LogEntryBody(epoch, null, null, null, it.leader(), null);
-            }
-            return new LogEntryBody(epoch, null, null, null, null, ((Change.BootstrapChanged) change).bootstrap());
+            return switch (entry.change()) {
+                case Change.NodeChanged(var node, var ended) -> new LogEntryBody(epoch, node, null, ended.orElse(null), null, null);
+                case Change.NodeRemoved(_, var node, var ended) -> new LogEntryBody(epoch, null, node, ended.orElse(null), null, null);
+                case Change.LeaderChanged(_, var leader) -> new LogEntryBody(epoch, null, null, null, leader, null);
+                case Change.BootstrapChanged(_, var bootstrap) -> new LogEntryBody(epoch, null, null, null, null, bootstrap);
+            };
         }
 
         /**

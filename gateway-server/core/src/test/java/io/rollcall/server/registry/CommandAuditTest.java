@@ -2,7 +2,6 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
@@ -22,15 +21,9 @@ class CommandAuditTest {
         RegisterNode registration = new RegisterNode(
                 NodeId.of(3),
                 details,
-                33,
-                2,
-                Registrations.UNBOUNDED,
-                SynchronousNamespace.NOW,
-                NodeRole.MEMBER,
-                BootstrapPolicy.ONCE,
-                TestSettings.TIMING,
-                false,
-                false);
+                new RegisterNode.Intent(33, 2, NodeRole.MEMBER, false, false),
+                Registrations.SETTINGS,
+                SynchronousNamespace.NOW);
         assertThat(registration.name()).isEqualTo("RegisterNode");
         assertThat(registration.parameters()).isEqualTo(Map.of("node", 3, "incarnation", 33L, "member_of_epoch", 2L));
     }

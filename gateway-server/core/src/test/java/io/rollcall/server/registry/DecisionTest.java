@@ -2,7 +2,6 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -32,18 +31,8 @@ class DecisionTest {
         NamespaceState state = alpha.state();
         for (int node = 1; node <= NODES; node++) {
             Draft draft = new Draft(state);
-            new RegisterNode(
-                            NodeId.of(node),
-                            new NodeDetails("10.0.0.1", 5000, List.of(), Map.of()),
-                            node == 1 ? 11 : 0, // The leader keeps its session, so that the reset must clear it.
-                            0,
-                            Registrations.UNBOUNDED,
-                            Instant.EPOCH,
-                            NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE,
-                            TestSettings.TIMING,
-                            false,
-                            false)
+            // The leader keeps its session, so that the reset must clear it.
+            Registrations.command(node, node == 1 ? 11 : 0, new NodeDetails("10.0.0.1", 5000, List.of(), Map.of()))
                     .decide(draft);
             state = draft.state();
         }
@@ -107,15 +96,9 @@ class DecisionTest {
                 new RegisterNode(
                         NodeId.of(20),
                         holder.details(),
-                        20,
-                        5,
-                        Registrations.UNBOUNDED,
-                        Instant.EPOCH,
-                        NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE,
-                        TestSettings.TIMING,
-                        false,
-                        false));
+                        new RegisterNode.Intent(20, 5, NodeRole.MEMBER, false, false),
+                        Registrations.SETTINGS,
+                        Instant.EPOCH));
         for (Command<?> command : commands) {
             Decision whole = Decision.of(
                     alpha, new Pending<>(CallIdentity.GATEWAY, command, new CompletableFuture<>()), waiting.state());

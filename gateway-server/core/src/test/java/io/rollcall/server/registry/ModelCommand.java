@@ -43,15 +43,13 @@ interface ModelCommand {
                 RegisterNode.Registration registration = server.decide(new RegisterNode(
                         NodeId.of(node),
                         details,
-                        incarnation,
-                        memberOfEpoch,
-                        Registrations.UNBOUNDED,
-                        Instant.ofEpochSecond(now),
-                        NodeRole.of(isJoining, isEligible),
-                        isWhenEmpty ? BootstrapPolicy.WHEN_EMPTY : BootstrapPolicy.ONCE,
-                        TestSettings.TIMING,
-                        false,
-                        false));
+                        new RegisterNode.Intent(
+                                incarnation, memberOfEpoch, NodeRole.of(isJoining, isEligible), false, false),
+                        new RegisterNode.Settings(
+                                Registrations.UNBOUNDED,
+                                isWhenEmpty ? BootstrapPolicy.WHEN_EMPTY : BootstrapPolicy.ONCE,
+                                TestSettings.TIMING),
+                        Instant.ofEpochSecond(now)));
                 return (registration.isNew() ? "registered" : "updated")
                         + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
             } catch (RefusedException e) {

@@ -70,20 +70,7 @@ class NamespaceRegistryTest {
 
     private CompletableFuture<?> submit(CallIdentity identity) {
         NodeDetails details = new NodeDetails("10.0.0.1", 5000, List.of(), Map.of("note", "x".repeat(NODE_BYTES)));
-        return alpha.submit(
-                identity,
-                new RegisterNode(
-                        NodeId.of(1),
-                        details,
-                        1,
-                        0,
-                        Registrations.UNBOUNDED,
-                        Instant.EPOCH,
-                        NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE,
-                        TestSettings.TIMING,
-                        false,
-                        false));
+        return alpha.submit(identity, Registrations.command(1, 1, details));
     }
 
     @Test
@@ -129,15 +116,9 @@ class NamespaceRegistryTest {
         return new RegisterNode(
                 NodeId.of(1),
                 details,
-                incarnation,
-                0,
-                quotas,
-                Instant.EPOCH,
-                NodeRole.MEMBER,
-                BootstrapPolicy.ONCE,
-                TestSettings.TIMING,
-                false,
-                false);
+                new RegisterNode.Intent(incarnation, 0, NodeRole.MEMBER, false, false),
+                new RegisterNode.Settings(quotas, BootstrapPolicy.ONCE, TestSettings.TIMING),
+                Instant.EPOCH);
     }
 
     @Test

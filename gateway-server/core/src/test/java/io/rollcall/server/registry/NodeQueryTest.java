@@ -2,7 +2,6 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,18 +21,7 @@ class NodeQueryTest {
         NamespaceState state = NamespaceState.empty(Instant.EPOCH);
         for (int id = 1; id <= count; id++) {
             Draft draft = new Draft(state);
-            new RegisterNode(
-                            NodeId.of(id),
-                            new NodeDetails("10.0.0.1", 5000, capabilities, Map.of()),
-                            id,
-                            0,
-                            Registrations.UNBOUNDED,
-                            Instant.EPOCH,
-                            NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE,
-                            TestSettings.TIMING,
-                            false,
-                            false)
+            Registrations.command(id, id, new NodeDetails("10.0.0.1", 5000, capabilities, Map.of()))
                     .decide(draft);
             state = draft.state();
         }

@@ -39,15 +39,9 @@ class NodeQuotaTest {
         return alpha.decide(new RegisterNode(
                 NodeId.of(node),
                 details,
-                incarnation,
-                0,
-                quotas,
-                SynchronousNamespace.NOW,
-                NodeRole.MEMBER,
-                BootstrapPolicy.ONCE,
-                TestSettings.TIMING,
-                false,
-                false));
+                new RegisterNode.Intent(incarnation, 0, NodeRole.MEMBER, false, false),
+                new RegisterNode.Settings(quotas, BootstrapPolicy.ONCE, TestSettings.TIMING),
+                SynchronousNamespace.NOW));
     }
 
     @Test

@@ -14,7 +14,16 @@ public final class Registrations {
     /** Settings in which the quotas on nodes, node ids and metadata are effectively unlimited. */
     public static final NodeQuotas UNBOUNDED = new NodeQuotas(Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
 
+    public static final RegisterNode.Settings SETTINGS =
+            new RegisterNode.Settings(UNBOUNDED, BootstrapPolicy.ONCE, TestSettings.TIMING);
+
     private Registrations() {}
+
+    /** Returns a command that registers a member without a disk. */
+    public static RegisterNode command(int node, long incarnation, NodeDetails details) {
+        RegisterNode.Intent intent = new RegisterNode.Intent(incarnation, 0, NodeRole.MEMBER, false, false);
+        return new RegisterNode(NodeId.of(node), details, intent, SETTINGS, Instant.EPOCH);
+    }
 
     /** Registers a node and waits for the reply. Returns whether the node was chosen to bootstrap the cluster. */
     public static boolean register(NamespaceRegistry namespace, int node, long incarnation) {
@@ -25,21 +34,7 @@ public final class Registrations {
     public static boolean register(
             NamespaceRegistry namespace, int node, long incarnation, Map<String, String> metadata) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), metadata);
-        return namespace
-                .submit(new RegisterNode(
-                        NodeId.of(node),
-                        details,
-                        incarnation,
-                        0,
-                        UNBOUNDED,
-                        Instant.EPOCH,
-                        NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE,
-                        TestSettings.TIMING,
-                        false,
-                        false))
-                .join()
-                .isBootstrapNode();
+        return namespace.submit(command(node, incarnation, details)).join().isBootstrapNode();
     }
 
     /** Returns a command that registers a node. */
@@ -52,15 +47,9 @@ public final class Registrations {
         return new RegisterNode(
                 NodeId.of(node),
                 details,
-                incarnation,
-                0,
-                UNBOUNDED,
-                Instant.EPOCH,
-                NodeRole.MEMBER,
-                BootstrapPolicy.ONCE,
-                timing,
-                false,
-                false);
+                new RegisterNode.Intent(incarnation, 0, NodeRole.MEMBER, false, false),
+                new RegisterNode.Settings(UNBOUNDED, BootstrapPolicy.ONCE, timing),
+                Instant.EPOCH);
     }
 
     /** Returns a command in which a node reports itself as leader for a term. */
@@ -77,20 +66,7 @@ public final class Registrations {
     public static boolean register(NamespaceRegistry namespace, CallIdentity identity, int node, long incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         return namespace
-                .submit(
-                        identity,
-                        new RegisterNode(
-                                NodeId.of(node),
-                                details,
-                                incarnation,
-                                0,
-                                UNBOUNDED,
-                                Instant.EPOCH,
-                                NodeRole.MEMBER,
-                                BootstrapPolicy.ONCE,
-                                TestSettings.TIMING,
-                                false,
-                                false))
+                .submit(identity, command(node, incarnation, details))
                 .join()
                 .isBootstrapNode();
     }
@@ -106,18 +82,7 @@ public final class Registrations {
                 .submit(
                         identity,
                         new RateLimitedCommand<>(
-                                new RegisterNode(
-                                        NodeId.of(node),
-                                        details,
-                                        incarnation,
-                                        0,
-                                        UNBOUNDED,
-                                        Instant.EPOCH,
-                                        NodeRole.MEMBER,
-                                        BootstrapPolicy.ONCE,
-                                        TestSettings.TIMING,
-                                        false,
-                                        false),
+                                command(node, incarnation, details),
                                 Refusal.RATE_EXCEEDED.because("write rate exceeded"),
                                 RegisterNode.Registration::isIncarnationOnly))
                 .join()

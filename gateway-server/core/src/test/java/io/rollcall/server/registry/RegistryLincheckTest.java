@@ -1,6 +1,5 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -61,18 +60,7 @@ public class RegistryLincheckTest {
     public String register(@Param(name = "node") int node, @Param(name = "incarnation") int incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         try {
-            RegisterNode.Registration registration = execute(new RegisterNode(
-                    NodeId.of(node),
-                    details,
-                    incarnation,
-                    0,
-                    Registrations.UNBOUNDED,
-                    Instant.EPOCH,
-                    NodeRole.MEMBER,
-                    BootstrapPolicy.ONCE,
-                    TestSettings.TIMING,
-                    false,
-                    false));
+            RegisterNode.Registration registration = execute(Registrations.command(node, incarnation, details));
             return (registration.isNew() ? "registered" : "updated")
                     + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
         } catch (CompletionException e) {

@@ -4,7 +4,6 @@ import static io.rollcall.server.registry.ReportAssertions.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -99,15 +98,9 @@ class SessionsTest {
         return alpha.decide(new RegisterNode(
                         NodeId.of(2),
                         details,
-                        incarnation,
-                        0,
-                        Registrations.UNBOUNDED,
-                        SynchronousNamespace.NOW,
-                        NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE,
-                        TestSettings.TIMING,
-                        false,
-                        false))
+                        new RegisterNode.Intent(incarnation, 0, NodeRole.MEMBER, false, false),
+                        Registrations.SETTINGS,
+                        SynchronousNamespace.NOW))
                 .isIncarnationOnly();
     }
 

@@ -3,7 +3,6 @@ package io.rollcall.server.registry;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -100,21 +99,7 @@ class SharedStoreTest {
 
     private CompletableFuture<RegisterNode.Registration> register(int node, long incarnation) {
         NodeDetails details = new NodeDetails("10.0.0.1", 5000, List.of(), Map.of());
-        return registry.of(ALPHA)
-                .submit(
-                        CALLER,
-                        new RegisterNode(
-                                NodeId.of(node),
-                                details,
-                                incarnation,
-                                0,
-                                Registrations.UNBOUNDED,
-                                Instant.EPOCH,
-                                NodeRole.MEMBER,
-                                BootstrapPolicy.ONCE,
-                                TestSettings.TIMING,
-                                false,
-                                false));
+        return registry.of(ALPHA).submit(CALLER, Registrations.command(node, incarnation, details));
     }
 
     private static Refusal refusalOf(CompletableFuture<?> reply) throws InterruptedException {
@@ -139,18 +124,7 @@ class SharedStoreTest {
         List<LogEntry> entries = new ArrayList<>();
         for (int node = from; node < from + count; node++) {
             Draft draft = new Draft(state);
-            new RegisterNode(
-                            NodeId.of(node),
-                            new NodeDetails("10.0.0.2", 5000, List.of(), Map.of()),
-                            1,
-                            0,
-                            Registrations.UNBOUNDED,
-                            Instant.EPOCH,
-                            NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE,
-                            TestSettings.TIMING,
-                            false,
-                            false)
+            Registrations.command(node, 1, new NodeDetails("10.0.0.2", 5000, List.of(), Map.of()))
                     .decide(draft);
             entries.addAll(draft.entries());
             state = draft.state();

@@ -65,15 +65,9 @@ public final class SynchronousNamespace {
         return decide(new RegisterNode(
                 NodeId.of(node),
                 details,
-                incarnation,
-                memberOfEpoch,
-                Registrations.UNBOUNDED,
-                now,
-                role,
-                policy,
-                timing,
-                hasDisk,
-                isExclusive));
+                new RegisterNode.Intent(incarnation, memberOfEpoch, role, hasDisk, isExclusive),
+                new RegisterNode.Settings(Registrations.UNBOUNDED, policy, timing),
+                now));
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
@@ -161,14 +155,8 @@ public final class SynchronousNamespace {
         decide(new RegisterNode(
                 NodeId.of(node),
                 details,
-                node,
-                memberOfEpoch,
-                Registrations.UNBOUNDED,
-                now,
-                role,
-                BootstrapPolicy.ONCE,
-                timing,
-                hasDisk,
-                isExclusive));
+                new RegisterNode.Intent(node, memberOfEpoch, role, hasDisk, isExclusive),
+                new RegisterNode.Settings(Registrations.UNBOUNDED, BootstrapPolicy.ONCE, timing),
+                now));
     }
 }

@@ -114,11 +114,10 @@ final class NamespaceTimeline {
     }
 
     private static Optional<Instant> timeOf(Change change) {
-        if (change instanceof Change.NodeChanged changed) {
-            return Optional.of(changed.node().statusSince());
-        }
-        return change instanceof Change.LeaderChanged changed
-                ? Optional.of(changed.leader().since())
-                : Optional.empty();
+        return switch (change) {
+            case Change.NodeChanged(var node, _) -> Optional.of(node.statusSince());
+            case Change.LeaderChanged(_, var leader) -> Optional.of(leader.since());
+            case Change.NodeRemoved _, Change.BootstrapChanged _ -> Optional.empty();
+        };
     }
 }

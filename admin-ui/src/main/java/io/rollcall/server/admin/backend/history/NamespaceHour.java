@@ -73,9 +73,7 @@ final class NamespaceHour {
      * departure when its session ended, and must not be counted again.
      */
     private boolean isAmendment(Change change) {
-        NodeId node = change instanceof Change.NodeRemoved removal
-                ? removal.node()
-                : ((Change.NodeChanged) change).node().id();
+        NodeId node = change.nodeId().orElseThrow();
         return state.endedSessions().of(node).stream()
                 .anyMatch(end ->
                         end.incarnation().equals(change.ended().orElseThrow().incarnation()));

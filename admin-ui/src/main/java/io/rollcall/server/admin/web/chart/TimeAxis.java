@@ -35,6 +35,6 @@ public record TimeAxis(Instant start, Instant end) {
      */
     public double percent(Instant time) {
         double fraction = (double) Duration.between(start, time).toMillis() / length().toMillis();
-        return Math.max(0, Math.min(100, Math.round(1_000 * fraction) / 10.0));
+        return Math.clamp(Math.round(1_000 * fraction) / 10.0, 0, 100);
     }
 }

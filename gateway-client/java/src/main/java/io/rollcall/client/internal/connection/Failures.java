@@ -74,7 +74,7 @@ public final class Failures {
      * overflow or make a session sleep forever.
      */
     private static Duration bounded(com.google.protobuf.Duration delay) {
-        long seconds = Math.max(0, Math.min(MAX_RETRY_SECONDS, delay.getSeconds()));
+        long seconds = Math.clamp(delay.getSeconds(), 0, MAX_RETRY_SECONDS);
         return Duration.ofSeconds(seconds, Math.max(0, delay.getNanos()));
     }
 

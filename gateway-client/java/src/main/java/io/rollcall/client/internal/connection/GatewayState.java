@@ -28,7 +28,7 @@ public record GatewayState(Revision revision, Duration age) {
         long millis = reply instanceof WatchNodesResponse watch
                 ? watch.getStateAgeMs()
                 : (long) reply.getField(reply.getDescriptorForType().findFieldByName("state_age_ms"));
-        return Duration.ofMillis(Math.max(0, Math.min(MAX_AGE_MILLIS, millis)));
+        return Duration.ofMillis(Math.clamp(millis, 0, MAX_AGE_MILLIS));
     }
 
     boolean isCurrent() {

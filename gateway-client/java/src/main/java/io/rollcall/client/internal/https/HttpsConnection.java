@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * methods that connect, then {@link #send}, and then {@link #close}, all on one thread. A request is never repeated or
  * redirected, so the server cannot have received it unless {@code send} was called.
  *
- * <p>The JDK's two HTTP clients are unsuitable, because as of JDK 17 they connect only to the first IP address of a
- * host name.
+ * <p>The JDK's two HTTP clients are unsuitable, because in JDK 25 they connect only to the first IP address of a host
+ * name.
  *
  * <p>The blocking methods throw {@link SocketTimeoutException} when their timeout expires, and
  * {@link InterruptedIOException} if the thread is interrupted.

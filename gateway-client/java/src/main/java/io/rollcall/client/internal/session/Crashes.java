@@ -61,8 +61,8 @@ public final class Crashes {
         if (isFirst) {
             // Exit on a new thread. System.exit never returns, so a shutdown hook that waits for this thread would
             // hang.
-            Thread exit = new Thread(() -> System.exit(1), "rollcall-exit");
-            exit.setDaemon(false);
+            Thread exit =
+                    Thread.ofPlatform().name("rollcall-exit").daemon(false).unstarted(() -> System.exit(1));
             try {
                 exit.start();
             } catch (OutOfMemoryError _) {

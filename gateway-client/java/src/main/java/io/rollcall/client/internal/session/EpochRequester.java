@@ -65,7 +65,7 @@ public final class EpochRequester {
 
     /**
      * The members that have accepted a probe of this node, but that the gateway does not show as such. Its report may
-     * have been lost, and an older gateway ignores it. Only the scheduler's tasks use this field.
+     * have been lost. Only the scheduler's tasks use this field.
      */
     private final Set<ProbeTarget> unrecorded = new HashSet<>();
 
@@ -200,7 +200,7 @@ public final class EpochRequester {
 
     /** Reports that no member has accepted its probe, unless one of them may still be running. */
     private RequestEpochResponse proveEnd(Wait current, RequestEpochResponse reply, Map<ProbeTarget, Result> results) {
-        // An older gateway ignores the field `own`. This node's own server shows as much as a refusal does.
+        // This node's own server shows as much as a refusal does.
         Set<ProbeTarget> refusing = new LinkedHashSet<>(having(Result.REFUSED, results));
         refusing.addAll(having(Result.OWN, results));
         boolean mayBeRunning = false;

@@ -244,6 +244,6 @@ final class ServeCommand extends Subcommand {
             log.error("the gateway did not shut down within {}; halting the process", Durations.format(limit));
             halt(ExitCode.FAILED);
         };
-        SharedExecutors.daemon("shutdown-limit").newThread(halt).start();
+        Thread.ofPlatform().name("shutdown-limit").daemon().start(halt);
     }
 }

@@ -175,17 +175,13 @@ public final class LastRefusals implements RegistryListener {
         NamespaceState before = tables.state;
         tables.state = after;
         for (LogEntry entry : entries) {
-            if (entry.change() instanceof Change.NodeChanged changed
-                    && changed.node().status() == NodeStatus.ACTIVE
-                    && before.node(changed.node().id())
-                            .filter(changed.node()::differsOnlyInTiming)
-                            .isEmpty()) {
-                tables.passed(changed.node().id(), Stage.REGISTRATION);
-            } else if (entry.change() instanceof Change.NodeRemoved removed) {
+            switch (entry.change()) {
+                case Change.NodeChanged(var node, _) when node.status() == NodeStatus.ACTIVE && before.node(node.id()).filter(node::differsOnlyInTiming).isEmpty() -> tables.passed(node.id(), Stage.REGISTRATION);
                 // Forget the refusals of a removed node. If a node recovers after a refusal, the only evidence may be
                 // that it has sent heartbeats since. Removing the node erases that evidence, so an old refusal would
                 // look like a current problem.
-                tables.passed(removed.node(), Stage.REGISTRATION);
+                case Change.NodeRemoved(_, var node, _) -> tables.passed(node, Stage.REGISTRATION);
+                case Change.NodeChanged _, Change.LeaderChanged _, Change.BootstrapChanged _ -> {}
             }
         }
     }

@@ -98,36 +98,32 @@ final class NamespaceCredentials {
         state = after;
         List<Lockout> lockouts = new ArrayList<>();
         for (LogEntry entry : entries) {
-            if (entry.change() instanceof Change.NodeRemoved removal) {
-                causes.remove(removal.node());
-                closed.remove(removal.node());
-            } else if (entry.change() instanceof Change.NodeChanged changed) {
-                Node node = changed.node();
-                if (node.status() == NodeStatus.ACTIVE) {
-                    causes.remove(node.id());
-                    continue;
+            switch (entry.change()) {
+                case Change.NodeRemoved(_, var node, _) -> {
+                    causes.remove(node);
+                    closed.remove(node);
                 }
-                NodeStatus previous = before.node(node.id()).map(Node::status).orElse(null);
-                if (previous == node.status()) {
-                    // The status is unchanged, for example because only the node's timeout changed. Do not report the
-                    // node again.
-                    continue;
-                }
-                // Determine the cause only when the node stops being active. A credential that expires later did not
-                // make its heartbeats stop.
-                if (previous == NodeStatus.ACTIVE) {
-                    Optional<LastRefusal> refusal = refusals.of(name, node.id())
-                            .filter(LastRefusal::isLockout)
-                            .findFirst();
-                    latest(node.id(), now)
-                            .flatMap(use -> LikelyCause.of(use, refusal, tolerance(node), now))
-                            .ifPresent(cause -> causes.put(node.id(), cause));
-                }
-                likelyCause(node.id())
-                        .ifPresent(cause -> lockouts.add(new Lockout(name, node.status(), cause, List.of(node.id()))));
+                case Change.NodeChanged(var node, _) when node.status() == NodeStatus.ACTIVE -> causes.remove(node.id());
+                case Change.NodeChanged(var node, _) -> lockout(node, before, now).ifPresent(lockouts::add);
+                case Change.LeaderChanged _, Change.BootstrapChanged _ -> {}
             }
         }
         return Lockout.merge(lockouts);
+    }
+
+    private Optional<Lockout> lockout(Node inactive, NamespaceState before, Instant now) {
+        NodeId id = inactive.id();
+        NodeStatus previous = before.node(id).map(Node::status).orElse(null);
+        if (previous == inactive.status()) {
+            return Optional.empty(); // The node has been reported already. Only its timeout may have changed.
+        }
+        // Determine the cause only when the node stops being active. A credential that expires later did not make its
+        // heartbeats stop.
+        if (previous == NodeStatus.ACTIVE) {
+            Optional<LastRefusal> refusal = refusals.of(name, id).filter(LastRefusal::isLockout).findFirst();
+            latest(id, now).flatMap(use -> LikelyCause.of(use, refusal, tolerance(inactive), now)).ifPresent(cause -> causes.put(id, cause));
+        }
+        return likelyCause(id).map(cause -> new Lockout(name, inactive.status(), cause, List.of(id)));
     }
 
     Optional<LikelyCause> likelyCause(NodeId node) {

@@ -5,7 +5,6 @@ import io.rollcall.server.access.https.limits.Requester;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.UnknownHostException;
 
 /**
  * Maps a client's address to its network, which is one IPv4 address or one IPv6 /64 prefix (see
@@ -23,9 +22,9 @@ public final class ClientNetwork {
         // Ignore the zone ID of a link-local address, because the zone ID names a local interface and not the client.
         int zone = address.indexOf('%');
         try {
-            return Network.ofClient(InetAddress.getByName(zone < 0 ? address : address.substring(0, zone)))
+            return Network.ofClient(InetAddress.ofLiteral(zone < 0 ? address : address.substring(0, zone)))
                     .toString();
-        } catch (UnknownHostException _) {
+        } catch (IllegalArgumentException _) {
             return address;
         }
     }

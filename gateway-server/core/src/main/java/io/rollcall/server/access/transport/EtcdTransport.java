@@ -1,7 +1,6 @@
 package io.rollcall.server.access.transport;
 
 import com.google.common.base.Throwables;
-import com.google.common.net.InetAddresses;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -45,7 +44,7 @@ public final class EtcdTransport {
             Optional<Path> key) {
         // gRPC rejects a socket address whose host name contains an underscore, such as etcd_1. Connect to the bare IP
         // address instead, and pass the host name separately as the channel's authority.
-        InetAddress unnamed = InetAddresses.forString(socket.getAddress().getHostAddress());
+        InetAddress unnamed = InetAddress.ofLiteral(socket.getAddress().getHostAddress());
         NettyChannelBuilder channel = NettyChannelBuilder.forAddress(new InetSocketAddress(unnamed, socket.getPort()))
                 .overrideAuthority(member.toString());
         if (ca.isEmpty()) {

@@ -165,7 +165,7 @@ final class HandshakeQueue {
      */
     private void runSlice() {
         long start = ticker.read();
-        long slice = Math.max(TURN_NANOS, Math.min(start - scheduledAt, MAX_SLICE_NANOS));
+        long slice = Math.clamp(start - scheduledAt, TURN_NANOS, MAX_SLICE_NANOS);
         try {
             if (isCongested()) {
                 List<NewSocket> expired = backlog.removeExpired(NewSocket::isDisconnected);

@@ -8,7 +8,7 @@ import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol.AddressFamily;
 import io.netty.util.AttributeKey;
-import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
@@ -51,8 +51,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
         if (header.command() == HAProxyCommand.PROXY && isIp) {
             context.channel()
                     .attr(CLIENT)
-                    .set(new InetSocketAddress(
-                            NetUtil.createInetAddressFromIpAddressString(header.sourceAddress()), header.sourcePort()));
+                    .set(new InetSocketAddress(InetAddress.ofLiteral(header.sourceAddress()), header.sourcePort()));
         }
         context.pipeline().remove(this);
     }

@@ -28,8 +28,8 @@ record RegistrationEvidence(
 
     /** Raises the alarm if the node belongs to a later epoch, although the registry was neither lost nor restored. */
     void afterAcceptance(NamespaceState before) {
-        if (request.memberOfEpoch() > before.bootstrap().epoch() && !before.expectsLaterEpoch()) {
-            lostBranches.reportUnknownEpoch(namespace.name(), request.memberOfEpoch(), true, caller);
+        if (request.intent().memberOfEpoch() > before.bootstrap().epoch() && !before.expectsLaterEpoch()) {
+            lostBranches.reportUnknownEpoch(namespace.name(), request.intent().memberOfEpoch(), true, caller);
         }
     }
 
@@ -42,12 +42,14 @@ record RegistrationEvidence(
         if (refusal == Refusal.AWAITING_MEMBERS) {
             RestoreTimers.of(namespace).recordWaitingNode();
         } else if (refusal == Refusal.EPOCH_UNKNOWN) {
-            LaterEpoch later =
-                    new LaterEpoch(request.memberOfEpoch(), request.details().run());
-            RecordLaterEpoch command = new RecordLaterEpoch(later, request.policy(), request.now());
-            boolean isAdoptable = !namespace.state().bootstrap().needsReset(request.policy());
+            LaterEpoch later = new LaterEpoch(
+                    request.intent().memberOfEpoch(), request.details().run());
+            RecordLaterEpoch command =
+                    new RecordLaterEpoch(later, request.settings().policy(), request.now());
+            boolean isAdoptable =
+                    !namespace.state().bootstrap().needsReset(request.settings().policy());
             lostBranches.reportUnknownEpoch(namespace.name(), later.number(), isAdoptable, caller);
-            if (request.role().isLeaderEligible() && command.changes(namespace.state())) {
+            if (request.intent().role().isLeaderEligible() && command.changes(namespace.state())) {
                 return namespace.submit(identity, RateLimitedCommand.wrapIfLimited(rateLimit, command, _ -> false));
             }
         }

@@ -126,15 +126,13 @@ public record RegistryService(
         RegisterNode register = new RegisterNode(
                 id,
                 details.withSourceAddress(CurrentCall.identity().host()),
-                request.getIncarnation(),
-                memberOfEpoch,
-                quotas.of(namespace).registry(),
-                clock.instant(),
-                role,
-                quotas.bootstrapPolicy(namespace),
-                request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace),
-                request.getHasDisk(),
-                request.getExclusive());
+                new RegisterNode.Intent(
+                        request.getIncarnation(), memberOfEpoch, role, request.getHasDisk(), request.getExclusive()),
+                new RegisterNode.Settings(
+                        quotas.of(namespace).registry(),
+                        quotas.bootstrapPolicy(namespace),
+                        request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace)),
+                clock.instant());
         Optional<RefusedException> rateLimit = DeferredRefusal.current();
         Command<RegisterNode.Registration> command =
                 RateLimitedCommand.wrapIfLimited(rateLimit, register, RegisterNode.Registration::isIncarnationOnly);

@@ -56,13 +56,12 @@ public record SpiffeId(String trustDomain, Caller caller) {
      * lookups match by reference and do not have to compare strings.
      */
     public SpiffeId withNamespace(NamespaceName canonical) {
-        if (caller instanceof NodeCaller node) {
-            return new SpiffeId(trustDomain, new NodeCaller(canonical, node.node()));
-        }
-        if (caller instanceof OperatorCaller operator) {
-            return new SpiffeId(trustDomain, new OperatorCaller(canonical, operator.name()));
-        }
-        return new SpiffeId(trustDomain, new ReaderCaller(canonical, ((ReaderCaller) caller).name()));
+        Caller shared = switch (caller) {
+            case NodeCaller(_, var node) -> new NodeCaller(canonical, node);
+            case OperatorCaller(_, var name) -> new OperatorCaller(canonical, name);
+            case ReaderCaller(_, var name) -> new ReaderCaller(canonical, name);
+        };
+        return new SpiffeId(trustDomain, shared);
     }
 
     private static boolean isDotSegment(String segment) {

@@ -1,7 +1,6 @@
 package io.rollcall.server.base.logging;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.rollcall.server.base.threads.SharedExecutors;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -49,7 +48,7 @@ public final class LogQueue extends OutputStream {
     }
 
     void start() {
-        SharedExecutors.daemon("log-writer").newThread(this::writeEntries).start();
+        Thread.ofPlatform().name("log-writer").daemon().start(this::writeEntries);
     }
 
     /**

@@ -20,8 +20,8 @@ public final class SharedExecutors implements AutoCloseable {
     /** Runs the task that checks open connections for expired or revoked credentials. */
     public final SharedTimer sweeps = new SharedTimer("gateway-credentials");
 
-    /** Fetches token signing keys from JWKS URLs. The pool is unbounded, so a slow URL does not delay other fetches. */
-    public final ExecutorService fetchers = Executors.newCachedThreadPool(daemon("gateway-keys"));
+    /** Fetches token signing keys from JWKS URLs. Each fetch has its own thread, so a slow URL delays no other. */
+    public final ExecutorService fetchers = forBlockingTasks("gateway-keys");
 
     /** Sends registry changes to the clients that watch a namespace. */
     public final ExecutorService watchers;
@@ -50,11 +50,15 @@ public final class SharedExecutors implements AutoCloseable {
 
     /** Returns a factory of daemon threads that all have the given name. */
     public static ThreadFactory daemon(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return Thread.ofPlatform().name(name).daemon().factory();
+    }
+
+    /**
+     * Returns an executor that runs each task on a virtual thread of its own. Use it only for tasks that mostly wait,
+     * because a busy virtual thread is never preempted.
+     */
+    public static ExecutorService forBlockingTasks(String name) {
+        return Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name(name).factory());
     }
 
     /**

@@ -6,9 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +60,7 @@ public final class Watchdog implements AutoCloseable {
     private final Executor listenerExecutor;
     private final Runnable exit;
     private final List<ThreadHeartbeat> watched = new CopyOnWriteArrayList<>();
-    private final Thread thread = new Thread(this::run, "watchdog");
+    private final Thread thread = Thread.ofPlatform().name("watchdog").daemon().unstarted(this::run);
     private volatile boolean isClosed;
     private int ticksLeft = Integer.MAX_VALUE;
 
@@ -92,12 +91,10 @@ public final class Watchdog implements AutoCloseable {
         this.listener = listener;
         this.listenerExecutor = listenerExecutor;
         this.exit = exit;
-        thread.setDaemon(true);
     }
 
     private static Executor newListenerExecutor() {
-        return new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), SharedExecutors.daemon("watchdog-alarm"));
+        return Executors.newSingleThreadExecutor(SharedExecutors.daemon("watchdog-alarm"));
     }
 
     /** Starts watching a thread. */

@@ -76,7 +76,7 @@ public final class UnreachableAddresses {
     private static String location(Node node) {
         String source = node.details().sourceAddress();
         String ip = source == null ? "" : source.split("%", 2)[0];
-        return !Host.isIpAddress(ip) || InetAddresses.forString(ip).isLoopbackAddress()
+        return !Host.isIpAddress(ip) || InetAddress.ofLiteral(ip).isLoopbackAddress()
                 ? node.details().host()
                 : ip;
     }

@@ -108,12 +108,13 @@ public final class Leases implements RegistryListener {
         }
         long now = ticker.read();
         for (LogEntry entry : entries) {
-            Change change = entry.change();
-            if (change instanceof Change.NodeChanged changed) {
-                update(owned, changed.node(), now, now);
-            } else if (change instanceof Change.NodeRemoved removal) {
-                Optional.ofNullable(owned.byNode().remove(removal.node())).ifPresent(lease -> lease.end(now));
-                owned.absent().remove(removal.node());
+            switch (entry.change()) {
+                case Change.NodeChanged(var node, _) -> update(owned, node, now, now);
+                case Change.NodeRemoved(_, var node, _) -> {
+                    Optional.ofNullable(owned.byNode().remove(node)).ifPresent(lease -> lease.end(now));
+                    owned.absent().remove(node);
+                }
+                case Change.LeaderChanged _, Change.BootstrapChanged _ -> {}
             }
         }
     }

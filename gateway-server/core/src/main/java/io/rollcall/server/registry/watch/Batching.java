@@ -3,7 +3,6 @@ package io.rollcall.server.registry.watch;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;
 import io.rollcall.server.base.error.TokenBuckets;
-import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.SessionEnd;
 import java.time.Duration;
@@ -109,6 +108,6 @@ final class Batching {
     }
 
     private static boolean isUrgent(LogEntry entry) {
-        return entry.change() instanceof Change.LeaderChanged || entry.change() instanceof Change.BootstrapChanged;
+        return entry.change().nodeId().isEmpty();
     }
 }

@@ -142,7 +142,7 @@ final class AuditRetention {
      */
     private long budget(long totalBytes) throws IOException {
         if (totalBytes * MAX_OVERHEAD > settings.maxBytes() && hasElapsed(MEASUREMENT_PERIOD, measuredAt)) {
-            overhead = Math.max(1, Math.min(MAX_OVERHEAD, (double) reader.diskBytes() / totalBytes));
+            overhead = Math.clamp((double) reader.diskBytes() / totalBytes, 1, MAX_OVERHEAD);
             measuredAt = clock.instant();
         }
         return (long) (settings.maxBytes() / overhead);

@@ -34,7 +34,8 @@ final class AuditStream implements AutoCloseable {
     private final PrintStream out;
     private final Path positionFile;
     private final Duration closeTimeout;
-    private final Thread thread = new Thread(this::run, "audit-stdout");
+    private final Thread thread =
+            Thread.ofPlatform().name("audit-stdout").daemon().unstarted(this::run);
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long position;
 
@@ -58,7 +59,6 @@ final class AuditStream implements AutoCloseable {
     }
 
     void start() {
-        thread.setDaemon(true);
         thread.start();
     }
 

@@ -32,9 +32,7 @@ final class ConnectionBackoff {
             return false;
         }
         attempts = now - lastAttemptAt > RESET_NANOS ? 1 : Math.min(attempts + 1, UNDELAYED_ATTEMPTS);
-        delayNanos = attempts < UNDELAYED_ATTEMPTS
-                ? 0
-                : Math.min(MAX_DELAY_NANOS, Math.max(FIRST_DELAY_NANOS, 2 * delayNanos));
+        delayNanos = attempts < UNDELAYED_ATTEMPTS ? 0 : Math.clamp(2 * delayNanos, FIRST_DELAY_NANOS, MAX_DELAY_NANOS);
         lastAttemptAt = now;
         return true;
     }

@@ -41,7 +41,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +76,7 @@ public final class EtcdClient implements Etcd {
     private final EtcdChannels channels;
     private final ScheduledExecutorService watches = new SharedTimer("etcd-watches");
     private final ScheduledExecutorService endpointChecks = new SharedTimer("etcd-endpoints");
-    private final ExecutorService surveys = Executors.newCachedThreadPool(SharedExecutors.daemon("etcd-survey"));
+    private final ExecutorService surveys = SharedExecutors.forBlockingTasks("etcd-survey");
     private final Optional<EtcdLogin> login;
     private volatile Function<String, Runnable> requestTimer = _ -> () -> {};
     /** The connection whose cluster id has been checked, or null if there is none. */

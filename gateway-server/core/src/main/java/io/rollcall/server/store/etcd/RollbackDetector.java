@@ -6,7 +6,6 @@ import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.store.etcd.SeenKeys.Version;
 import java.io.IOException;
@@ -257,7 +256,7 @@ public final class RollbackDetector {
     }
 
     private static boolean isElection(LogEntry entry) {
-        return entry.change() instanceof Change.BootstrapChanged || entry.change() instanceof Change.LeaderChanged;
+        return entry.change().nodeId().isEmpty();
     }
 
     /**

@@ -92,14 +92,11 @@ public record Enroller(
             throw Reason.UNAVAILABLE.because(
                     "the namespace's stored data is damaged; contact the gateway's administrator");
         }
-        Proven proven;
-        if (request.proof() instanceof RenewalProof renewal) {
-            proven = renew(request.namespace(), renewal.identity(), attempt);
-        } else if (request.proof() instanceof JoinProof join) {
-            proven = join(request.namespace(), join, attempt);
-        } else {
-            proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
-        }
+        Proven proven = switch (request.proof()) {
+            case RenewalProof(var identity) -> renew(request.namespace(), identity, attempt);
+            case JoinProof join -> join(request.namespace(), join, attempt);
+            case PodProof(var token) -> pod(request.namespace(), token, attempt);
+        };
         limits.countIssuance(proven.namespace().ref(), proven.identity().name());
         EnrolledIdentity identity = storeIfRequired(proven.namespace(), proven.identity());
         requireNotClosing(proven.namespace());
@@ -132,16 +129,18 @@ public record Enroller(
      * and does not change the reply, so a replay causes no read from the store, and reveals nothing to the attacker.
      */
     private void attribute(ManagedNamespace namespace, Proof proof, Attempt attempt) {
-        if (proof instanceof JoinProof join) {
-            state.tokens().find(namespace.ref(), join.secret()).ifPresent(token -> {
-                attempt.presents(token);
-                attempt.provenFor(namespace, issuer.version(namespace));
-            });
-            return;
+        switch (proof) {
+            case JoinProof join ->
+                state.tokens().find(namespace.ref(), join.secret()).ifPresent(token -> {
+                    attempt.presents(token);
+                    attempt.provenFor(namespace, issuer.version(namespace));
+                });
+            case RenewalProof(var identity) -> attribute(namespace, Optional.of(identity), attempt);
+            case PodProof(var token) -> attribute(namespace, podEnrollment.findNode(namespace, token), attempt);
         }
-        Optional<IdentityName> claimed = proof instanceof RenewalProof renewal
-                ? Optional.of(renewal.identity())
-                : podEnrollment.findNode(namespace, ((PodProof) proof).token());
+    }
+
+    private void attribute(ManagedNamespace namespace, Optional<IdentityName> claimed, Attempt attempt) {
         claimed.flatMap(name -> state.identities().find(namespace.ref(), name))
                 .filter(identity -> identity.key().equals(attempt.key()))
                 .ifPresent(identity -> {

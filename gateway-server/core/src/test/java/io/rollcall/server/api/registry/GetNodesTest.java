@@ -4,19 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.base.alarm.Alarm;
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
-import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.NodeDetails;
-import io.rollcall.server.registry.NodeRole;
-import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.NodeInfo;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,20 +31,7 @@ class GetNodesTest {
         for (int id = 1; id <= 10; id++) {
             List<String> capabilities = id % 2 == 0 ? List.of("raft", "gossip") : List.of("raft");
             NodeDetails details = new NodeDetails("10.0.0." + id, 5000, capabilities, Map.of());
-            alpha.namespace()
-                    .submit(new RegisterNode(
-                            NodeId.of(id),
-                            details,
-                            id,
-                            0,
-                            Registrations.UNBOUNDED,
-                            Instant.EPOCH,
-                            NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE,
-                            TestSettings.TIMING,
-                            false,
-                            false))
-                    .join();
+            alpha.namespace().submit(Registrations.command(id, id, details)).join();
         }
         alpha.applyVerdict(Kind.SUSPECT, 4);
         alpha.applyVerdict(Kind.EXPIRE, 5);

@@ -101,15 +101,9 @@ final class LegacyTrial {
         boolean isGranted = gateway.commit(new RegisterNode(
                         id,
                         new NodeDetails("10.0.0." + id, 5000, List.of(), Map.of()),
-                        0,
-                        0,
-                        Registrations.UNBOUNDED,
-                        Instant.EPOCH,
-                        NodeRole.MEMBER,
-                        gateway.policy,
-                        TestSettings.TIMING,
-                        false,
-                        false))
+                        new RegisterNode.Intent(0, 0, NodeRole.MEMBER, false, false),
+                        new RegisterNode.Settings(Registrations.UNBOUNDED, gateway.policy, TestSettings.TIMING),
+                        Instant.EPOCH))
                 .isBootstrapNode();
         holder = holder == null ? id : holder;
         boolean hasArrived = hasHolderSentHeartbeat || isLedByAnother;

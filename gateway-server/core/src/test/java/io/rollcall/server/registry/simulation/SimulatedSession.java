@@ -143,15 +143,9 @@ final class SimulatedSession {
         RegisterNode request = new RegisterNode(
                 id,
                 new NodeDetails(host, port, List.of(), Map.of()).inRun(run).inProcess(process),
-                session,
-                memberOfEpoch,
-                Registrations.UNBOUNDED,
-                Instant.EPOCH,
-                isUnready ? role.asUnready() : role,
-                gateway.policy,
-                TestSettings.TIMING,
-                hasDisk,
-                false);
+                new RegisterNode.Intent(session, memberOfEpoch, isUnready ? role.asUnready() : role, hasDisk, false),
+                new RegisterNode.Settings(Registrations.UNBOUNDED, gateway.policy, TestSettings.TIMING),
+                Instant.EPOCH);
         gateway.call(
                 () -> {
                     if (isLongGone) {

@@ -160,15 +160,10 @@ class IdleRuleTest {
         alpha.decide(new RegisterNode(
                 NodeId.of(node),
                 new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of()),
-                sessions.merge(node, 1L, Long::sum),
-                role == NodeRole.MEMBER ? 1 : 0,
-                new NodeQuotas(100, 100, 1_000),
-                now,
-                role,
-                BootstrapPolicy.ONCE,
-                alpha.timing,
-                hasDisk,
-                false));
+                new RegisterNode.Intent(
+                        sessions.merge(node, 1L, Long::sum), role == NodeRole.MEMBER ? 1 : 0, role, hasDisk, false),
+                new RegisterNode.Settings(new NodeQuotas(100, 100, 1_000), BootstrapPolicy.ONCE, alpha.timing),
+                now));
     }
 
     private void remove(int node, RemoveNode.Kind kind) {

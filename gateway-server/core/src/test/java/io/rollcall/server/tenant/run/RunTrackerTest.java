@@ -159,15 +159,9 @@ class RunTrackerTest {
         nodes.decide(new RegisterNode(
                 id,
                 details,
-                ++incarnation,
-                0,
-                Registrations.UNBOUNDED,
-                now,
-                NodeRole.JOINING,
-                BootstrapPolicy.WHEN_EMPTY,
-                nodes.timing,
-                false,
-                false));
+                new RegisterNode.Intent(++incarnation, 0, NodeRole.JOINING, false, false),
+                new RegisterNode.Settings(Registrations.UNBOUNDED, BootstrapPolicy.WHEN_EMPTY, nodes.timing),
+                now));
         long epoch = nodes.state().bootstrap().epoch();
         nodes.decide(new ReportReady(
                 id, incarnation, epoch, !nodes.state().bootstrap().confirmed(), false, false, now));
