@@ -116,7 +116,7 @@ class ClosedMemberTest(DepartureCase):
         with mock.patch.object(client._calls, "call", side_effect=KeyboardInterrupt):
             self.assertRaises(KeyboardInterrupt, member.close)
         self.await_late_reports()
-        self.assertEqual({member._loop.incarnation}, self.named_in(pb.RemoveNodeRequest))
+        self.assertEqual({member._loop.registrar.incarnation}, self.named_in(pb.RemoveNodeRequest))
 
     def test_b4_the_removal_names_a_session_whose_registration_has_lost_its_reply(self):
         member = self.join(self.client())
@@ -134,7 +134,7 @@ class ClosedMemberTest(DepartureCase):
                 self.gateway.ended = pb.SESSION_END_EXPIRED
                 loop.heartbeat()
                 if is_ready:
-                    loop.mark_ready(loop.incarnation, 2)
+                    loop.registrar.mark_ready(loop.registrar.incarnation, 2)
                 client.close()
                 self.assertEqual(sessions, len(self.received(pb.RemoveNodeRequest)))
 

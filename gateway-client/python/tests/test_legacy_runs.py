@@ -159,7 +159,7 @@ class WhenEmptyTest(LegacyCase):
     @e2e
     def test_a_refused_registration_fails_and_can_be_repeated(self):
         client = self.legacy(0)
-        with mock.patch("rollcall._internal.session.session_loop._VERSION", "not a version"):
+        with mock.patch("rollcall._internal.session.registrar._VERSION", "not a version"):
             self.assertRaisesRegex(GatewayError, "BAD_FIELD", discover, client)
         self.assertEqual(BOOTSTRAPS, discover(client))
 

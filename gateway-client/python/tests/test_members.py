@@ -18,7 +18,7 @@ from unittest import mock
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, e2e, eventually, long_form, needs, unchecked_text
 from rollcall import EpochEndedError, EpochFile, GatewayError, LeaderConflict, SessionState, aio
 from rollcall._internal.connection.calls import GET_STATS, REPORT_READY, UPDATE_LEADER
-from rollcall._internal.session.session_loop import SessionLoop
+from rollcall._internal.session.registrar import Registrar
 from rollcall._internal.session.start_finder import find_start
 from rollcall.v1 import gateway_pb2 as pb
 from test_sessions import RecordingListener
@@ -256,18 +256,18 @@ class MemberTest(GatewayCase):
         newcomer.report_ready(start)
 
     def test_session_that_ends_before_its_registration_is_processed_is_noticed_without_a_regular_heartbeat(self):
-        send_registration, created = SessionLoop._send_registration, Future()
+        send_registration, created = Registrar.send, Future()
 
-        def register_and_remove(loop, *arguments):
-            registration = send_registration(loop, *arguments)
+        def register_and_remove(registrar, *arguments):
+            registration = send_registration(registrar, *arguments)
             member = created.result(TIMEOUT)
             eventually(lambda: member.view and 1 in member.view.nodes, "the registration in the view")
-            loop.departure.leave(TIMEOUT)
+            member._loop.departure.leave(TIMEOUT)
             eventually(lambda: 1 not in member.view.nodes, "the removal in the view")
             return registration
 
         no_heartbeats = mock.patch("rollcall._internal.session.grid.delay", return_value=3600)
-        with mock.patch.object(SessionLoop, "_send_registration", register_and_remove), no_heartbeats:
+        with mock.patch.object(Registrar, "send", register_and_remove), no_heartbeats:
             # The removal of a bootstrap node would end the epoch, which triggers a heartbeat anyway.
             created.set_result(self.client(1, self.gateway.target).join("10.0.0.1", 5000, leader_eligible=False))
             eventually(lambda: created.result().state is SessionState.EVICTED, "the end of the session")
@@ -492,7 +492,7 @@ class MemberTest(GatewayCase):
             member._loop.notifier.registered = lambda registration: None
             member._loop._register_again(has_lost_lease=False)
             self.assertTrue(nodes()[0].unready)
-        delayed = pb.ReportReadyRequest(node_id=1, incarnation=member._loop.incarnation, epoch=1)
+        delayed = pb.ReportReadyRequest(node_id=1, incarnation=member._loop.registrar.incarnation, epoch=1)
         member._reports._calls.call(REPORT_READY, delayed)
         eventually(lambda: nodes()[0].unready, "the delayed report is corrected")
         member.set_ready(True)

@@ -44,6 +44,17 @@ class StructureTest(unittest.TestCase):
         order = list(graphlib.TopologicalSorter(graph).static_order())  # Raises CycleError, which names the cycle.
         self.assertLess(order.index(("rollcall", "_internal", "base")), order.index(("rollcall",)))
 
+    def test_modules_of_the_session_have_no_cycles(self):
+        sources = list((PROJECT / "src" / "rollcall" / "_internal" / "session").glob("*.py"))
+        names = {source.stem for source in sources}
+        graph = {
+            source.stem: {name[3] for name in imported_modules(source) if name[2:3] == ("session",)} & names
+            for source in sources
+        }
+
+        order = list(graphlib.TopologicalSorter(graph).static_order())
+        self.assertLess(order.index("exit_report"), order.index("session_loop"))
+
 
 class DistributionTest(unittest.TestCase):
     def test_includes_the_license_and_the_type_information(self):

@@ -81,7 +81,7 @@ class SessionTest(GatewayCase):
     def test_a_node_is_listed_with_the_version_of_its_client(self):
         client = self.client(1, self.shared().target)
         client.register("10.0.0.1", 5000)
-        with mock.patch("rollcall._internal.session.session_loop._VERSION", ""):
+        with mock.patch("rollcall._internal.session.registrar._VERSION", ""):
             self.client(2, self.shared().target).register("10.0.0.2", 5000)
         versions = [node.client_version for node in client.nodes()]
         self.assertEqual([importlib.metadata.version("rollcall-client"), None], versions)

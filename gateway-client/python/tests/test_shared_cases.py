@@ -34,6 +34,7 @@ from rollcall._internal.connection.freshness import SearchSchedule
 from rollcall._internal.connection.route import AdvertisedAddress, local_address
 from rollcall._internal.session import grid
 from rollcall._internal.session.details import Details
+from rollcall._internal.session.schedule import Schedule
 from rollcall._internal.session.session_loop import SessionLoop
 from rollcall._internal.watch.watch import WatchStream
 from rollcall.legacy import GRPCGatewayClient
@@ -239,7 +240,7 @@ class SharedCasesTest(unittest.TestCase):
             with mock.patch.dict(gateway.state, epoch=3):
                 client.stats()
 
-        with mock.patch.object(SessionLoop, "_schedule") as schedule:
+        with mock.patch.object(Schedule, "step_in") as schedule:
             _register_without_thread(client, listener=mock.Mock(registered=read_a_higher_epoch))
         self.assertEqual(mock.call(0.0), schedule.call_args)
 
@@ -250,9 +251,9 @@ class SharedCasesTest(unittest.TestCase):
         session = _register_without_thread(self.client(gateway.target), listener=listener)
         _refuse(gateway, *update_refusal.split())
         session.update(address=("10.0.0.1", 9000))
-        session._loop._updater.attempt()
+        session._loop.updates.worker.attempt()
         self.assertEqual((9000, SessionState.REGISTERED), (gateway.requests[-1].port, session.state))
-        session._loop._state = SessionState.REJOINING
+        session._loop._schedule.state = SessionState.REJOINING
         if registration_refusal:
             _refuse(gateway, *registration_refusal.split())
             session._loop._step()
@@ -364,7 +365,7 @@ class SharedCasesTest(unittest.TestCase):
             loop._step()
             self.assertGreater(wait.call_args.args[0], 0)
             session.update(metadata={"zone": "b"})
-            loop._updater.attempt()
+            loop.updates.worker.attempt()
             self.assertEqual(0, wait.call_args.args[0])
             # A session that ends at its first heartbeat must not cause a busy loop.
             for is_immediate in (True, False):
@@ -615,7 +616,7 @@ def _register_without_thread(client, **options):
     with mock.patch.object(SessionLoop, "_run"):
         session = client.register("10.0.0.1", 5000, **options)
         session._loop._thread.join()
-    session._loop._updater.close()
+    session._loop.updates.worker.close()
     return session
 
 

@@ -148,7 +148,7 @@ class UpdateTest(GatewayCase):
         with self.session._loop._call_lock:  # Otherwise a heartbeat could arrive first.
             self.link.switch_to(other)
             self.update("1")
-            eventually(lambda: self.session._loop._update_replies, "the reply")
+            eventually(lambda: self.session._loop.updates.replies, "the reply")
         eventually(lambda: self.listener.events[:3] == ["registered", "lease lost", "registered"], "both events")
 
     def test_b1_an_update_that_receives_the_grant_of_a_new_epoch_keeps_it(self):
@@ -194,7 +194,7 @@ class UpdateTest(GatewayCase):
             def update(member=member):
                 member.update(metadata={"v": next(values)})
 
-            eventually(lambda: update() or member._loop._is_throttled, "the rate limit")
+            eventually(lambda: update() or member._loop.updates.is_throttled, "the rate limit")
             if node_id == 1:
                 for term in (1, 2, 3):
                     member.report_leader(1, term=term)

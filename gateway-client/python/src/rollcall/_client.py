@@ -239,8 +239,8 @@ class GatewayClient:
             checked_listener(listener),
             on_end=lambda: self._forget(loop),
         )
-        loop.member_of_epoch = member_of_epoch
-        loop.lists_nodes = lists_nodes
+        loop.registrar.member_of_epoch = member_of_epoch
+        loop.registrar.lists_nodes = lists_nodes
         loop.start(arguments.seconds("timeout", timeout), canceled)
         self._adopt(loop)
         return NodeSession(self._calls, loop)
@@ -401,7 +401,7 @@ class GatewayClient:
             for resource in self._open:
                 loop = resource._loop if isinstance(resource, ClusterMember) else resource
                 if failure and isinstance(loop, SessionLoop):
-                    loop.failure = failure
+                    loop.departure.failure = failure
         self.close()
 
     def close(self) -> None:

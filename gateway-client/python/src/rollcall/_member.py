@@ -97,8 +97,8 @@ class ClusterMember:
         self._stored: Optional[ClusterStart] = None
         self._latest: Optional[ClusterStart] = None
         self._has_been_ready = False
-        self._loop.lists_nodes = False
-        self._loop.has_disk = epoch_file is not None
+        self._loop.registrar.lists_nodes = False
+        self._loop.registrar.has_disk = epoch_file is not None
         content = None if epoch_file is None else epoch_file._read()
         if content is not None:
             self._remember(content)
@@ -272,7 +272,7 @@ class ClusterMember:
         until then (H1). If the session has already ended, or the gateway is unreachable, the report is not delivered,
         and an operator must retire the member.
         """
-        self._loop.is_retiring = True
+        self._loop.departure.is_retiring = True
         self.close()
 
     def fail(self, error: Optional[BaseException]) -> None:
@@ -285,7 +285,7 @@ class ClusterMember:
         The node reports an orderly stop instead of a failure if ``error`` is None, a KeyboardInterrupt, a cancellation,
         or a SystemExit with the code None, 0, 130 or 143.
         """
-        self._loop.failure = failure_of(error)
+        self._loop.departure.failure = failure_of(error)
         self.close()
 
     def close(self) -> None:
@@ -397,7 +397,7 @@ class ClusterMember:
         # A node that was still bootstrapping sends none, because its cluster does not count as created until the
         # gateway has acknowledged the ready report.
         if not is_bootstrapping:
-            self._loop.member_of_epoch = content.epoch
+            self._loop.registrar.member_of_epoch = content.epoch
 
     def _find_start(self) -> Optional[ClusterStart]:
         if self._stored is not None:
@@ -451,5 +451,5 @@ class ClusterMember:
 
     def _require_open(self) -> None:
         if self.state is SessionState.EPOCH_ENDED:
-            raise EpochEndedError(self.node_id, self._loop.member_of_epoch, self._has_been_ready)
+            raise EpochEndedError(self.node_id, self._loop.registrar.member_of_epoch, self._has_been_ready)
         self._loop.require_open()

@@ -98,7 +98,7 @@ class NodeSession:
         self._loop.close()
 
     def _fail(self, error: Optional[BaseException]) -> None:
-        self._loop.failure = failure_of(error)
+        self._loop.departure.failure = failure_of(error)
         self.close()
 
     def _abandon(self) -> None:
@@ -135,12 +135,15 @@ class EligibleSession(NodeSession):
         """
         latest = self._loop.registration
         if revision.registry_id != latest.revision.registry_id:
-            self._loop.presented_epoch = latest.epoch
+            self._loop.registrar.presented_epoch = latest.epoch
 
     def report_unready(self, timeout: float) -> None:
         """Marks the member as unready (B9). Also works after ``_abandon()``. Raises GatewayError."""
         request = pb.ReportReadyRequest(
-            node_id=self.node_id, incarnation=self._loop.incarnation, epoch=self._loop.member_of_epoch, unready=True
+            node_id=self.node_id,
+            incarnation=self._loop.registrar.incarnation,
+            epoch=self._loop.registrar.member_of_epoch,
+            unready=True,
         )
         self._calls.call(REPORT_READY, request, timeout)
 
@@ -151,11 +154,11 @@ class EligibleSession(NodeSession):
         never chosen to bootstrap again, and its session ends with that epoch (B7).
         """
         leader_id, term = arguments.node_id("leader_id", leader_id), arguments.term(term)
-        request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.incarnation, term=term)
+        request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.registrar.incarnation, term=term)
         reply = self._calls.call(UPDATE_LEADER, request)
         report = LeaderReport(
             reply.status == "updated", leader_id_of(reply), reply.term, reply.message, Revision._of(reply)
         )
         if report.accepted and term is not None:
-            self._loop.member_of_epoch = reply.epoch
+            self._loop.registrar.member_of_epoch = reply.epoch
         return report

@@ -424,7 +424,7 @@ class GRPCGatewayClient:
             # Stop the heartbeats first. A heartbeat after the removal could make the session register the node again.
             self.stop_heartbeat()
             self.is_registered = False
-            loop.failure = failure = current_failure()
+            loop.departure.failure = failure = current_failure()
 
         def remove() -> bool:
             client = self._get_client()
@@ -433,7 +433,7 @@ class GRPCGatewayClient:
             # Name the sessions, because an eviction would miss one whose lease has expired.
             statuses = [client._calls.call(REMOVE_NODE, request).status for request in loop.departure.removals()]
             loop.departure.settle()
-            exit_report.forget(loop)
+            exit_report.forget(loop.departure)
             return "removed" in statuses or (not failure and client.evict(node_id))
 
         try:
@@ -532,7 +532,7 @@ class _LegacyListener(SessionListener):
 
     def replaced(self) -> None:
         session = self._owner._session
-        self._on_session_end(replaced_cause(session is not None and session._loop.has_local_rival))
+        self._on_session_end(replaced_cause(session is not None and session._loop.departure.has_local_rival))
 
     def evicted(self) -> None:
         self._on_session_end("this node was removed from the gateway's registry")

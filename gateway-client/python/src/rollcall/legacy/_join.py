@@ -45,7 +45,7 @@ class LegacyJoin:
         except BaseException:
             member.close()
             raise
-        loop.lists_nodes = True  # A legacy node that repeats its registration reads its peers from the reply.
+        loop.registrar.lists_nodes = True  # A legacy node that repeats its registration reads its peers from the reply.
 
     def peek(self) -> Optional[ClusterStart]:
         """Returns whether the node could create or join the cluster now, or None if it must wait. Never blocks."""
@@ -79,7 +79,7 @@ class LegacyJoin:
         """
 
         def has_leader(view: ClusterView) -> bool:
-            return view.leader is not None and view.epoch == self.member._loop.member_of_epoch
+            return view.leader is not None and view.epoch == self.member._loop.registrar.member_of_epoch
 
         try:
             return self.member.wait_for_view(has_leader, timeout=min(_MAX_LEADER_WAIT, _until(deadline))).leader

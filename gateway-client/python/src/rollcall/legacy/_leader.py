@@ -155,7 +155,11 @@ class LeaderReporter:
                 self._acknowledging_registry = revision.registry_id
         self._seen = revision
         with self._lock:
-            if self._claim is not None and self._claim.reported_in is not None and self._session._loop.is_unready:
+            if (
+                self._claim is not None
+                and self._claim.reported_in is not None
+                and self._session._loop.registrar.is_unready
+            ):
                 # The node has lost its address. The gateway clears an unready leader, so the report must be repeated.
                 self._claim = self._claim._replace(reported_in=None)
         self.observe(revision, None, 0)
@@ -167,7 +171,7 @@ class LeaderReporter:
                 claim, registrations = self._claim, self._registrations
             if claim is None or (claim.reported_in == registrations and self._seen == self._checked):
                 return
-            if self._session._loop.is_unready:
+            if self._session._loop.registrar.is_unready:
                 return  # The reply to the next ready report wakes this thread.
             current = self._client.leader()
             self._checked = current.revision

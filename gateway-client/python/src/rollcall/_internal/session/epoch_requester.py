@@ -58,7 +58,7 @@ class EpochRequester:
         """Must be called whenever the session or the view has changed."""
         with self._changed:
             registration, view, wait = self._loop.latest, self._view(), None
-            is_new_node = not self._loop.member_of_epoch and not self._loop.state.is_terminal
+            is_new_node = not self._loop.registrar.member_of_epoch and not self._loop.state.is_terminal
             if is_new_node and registration and view and is_stalled(registration, view):
                 has_live_member = any(node.leader_eligible and not node.joining for node in view.nodes.values())
                 wait = _Wait(registration.incarnation, has_live_member)

@@ -16,7 +16,7 @@ import multiprocessing.util
 import signal
 import threading
 import time
-from typing import TYPE_CHECKING, Dict, Iterator, List
+from typing import Dict, Iterator, List
 
 import grpc
 
@@ -26,27 +26,26 @@ from rollcall._internal.connection.connections import Connections
 from rollcall._internal.enrollment.environment import DELETION_PRIORITY
 from rollcall.v1 import gateway_pb2 as pb
 
+from .departure import Departure
 from .failure import current_failure
-
-if TYPE_CHECKING:
-    from .session_loop import SessionLoop
+from .session_events import SessionState
 
 _log = logging.getLogger("rollcall")
 TIMEOUT = 3.0  # For all nodes together, so that an unreachable gateway delays the exit only once.
 
 # The sessions that the gateway may still list, oldest first. There is no lock, because a fork could inherit it while it
 # is held.
-_sessions: Dict["SessionLoop", Calls] = {}
+_sessions: Dict[Departure, Calls] = {}
 
 
-def track(session: "SessionLoop", calls: Calls) -> None:
+def track(session: Departure) -> None:
     """Must be called before a session first registers."""
-    own = _own_sessions()
-    earlier = [other for other in own if _is_same_node(_sessions.get(other, calls).connections, calls.connections)]
+    own, calls = _own_sessions(), session.registrar.calls
+    earlier = [other for other in own if _is_same_node(other.registrar.calls.connections, calls.connections)]
     for other in earlier:
         other.has_local_rival = True
     for replaced in earlier[:-1]:
-        if replaced.state.is_terminal:
+        if replaced.schedule.state.is_terminal:
             forget(replaced)
     _sessions[session] = calls
     # A worker of multiprocessing may run no exit handlers, but only these finalizers. A higher priority runs earlier.
@@ -58,12 +57,12 @@ def _is_same_node(one: Connections, other: Connections) -> bool:
     return one.identity.uri == other.identity.uri and one.targets == other.targets
 
 
-def forget(session: "SessionLoop") -> None:
+def forget(session: Departure) -> None:
     """Must be called when a session has deregistered, or the gateway has ended it."""
     _sessions.pop(session, None)
 
 
-def _own_sessions() -> List["SessionLoop"]:
+def _own_sessions() -> List[Departure]:
     return [session for session, calls in _sessions.copy().items() if not calls.connections.is_inherited]
 
 
@@ -98,27 +97,28 @@ def report(failure: str) -> None:
     deadline = time.monotonic() + TIMEOUT
     for session in reversed(_own_sessions()):
         calls = _sessions.pop(session, None)
-        session.stop_soon()  # Do not wait for its thread, which may be blocked in one of the program's callbacks.
+        # Do not wait for the session's thread, which may be blocked in one of the program's callbacks.
+        session.schedule.transition_to(SessionState.CLOSED)
         try:
             if calls is not None:
                 _send(session, calls, failure, deadline)
         except (grpc.RpcError, GatewayError, CredentialsError, OSError, ValueError) as e:
-            _log.info("Node %s stays registered until its lease expires: %s", session.node_id, e)
+            _log.info("Node %s stays registered until its lease expires: %s", session.registrar.node_id, e)
 
 
-def _send(session: "SessionLoop", calls: Calls, failure: str, deadline: float) -> None:
+def _send(session: Departure, calls: Calls, failure: str, deadline: float) -> None:
     with contextlib.ExitStack() as cleanup:
         old = calls.connections
         if old.is_closed:  # A legacy client's shutdown() leaves its node registered.
             connections = cleanup.enter_context(contextlib.closing(Connections(old.targets, old.credentials, None)))
             calls = Calls(connections, TIMEOUT)
-        for incarnation in session.listed_incarnations:
+        for incarnation in session.registrar.listed_incarnations:
             if time.monotonic() >= deadline:
                 raise TimeoutError("there is no time left to report its exit")
             request = pb.ReportExitRequest(
-                node_id=session.node_id,
+                node_id=session.registrar.node_id,
                 incarnation=incarnation,
                 failure=failure,
-                last_update=session.unsent_update if failure else None,
+                last_update=session.registrar.unsent_update if failure else None,
             )
             calls.call_without_threads(REPORT_EXIT, request, deadline - time.monotonic())

@@ -74,7 +74,7 @@ class MemberReports:
         self._failures = 0
         self._has_news = threading.Event()
         self._thread = threading.Thread(target=self._run, name=f"rollcall-reports-{loop.node_id}", daemon=True)
-        loop.on_address_change = self._update_readiness
+        loop.updates.on_address_change = self._update_readiness
 
     def start(self) -> None:
         self._thread.start()
@@ -89,16 +89,16 @@ class MemberReports:
 
     def set_unready(self, is_unready: bool, reason: str) -> None:
         with self._lock:
-            self._loop.set_unready_reason(reason if is_unready else "")
+            self._loop.updates.set_unready_reason(reason if is_unready else "")
             self._is_declared_unready = is_unready
             self._update_readiness()
 
     def _update_readiness(self) -> None:
         """Makes the member unready while the application declares it so, or its address is lost."""
         with self._lock:
-            is_unready = self._is_declared_unready or self._loop.is_address_lost
-            if is_unready != self._loop.is_unready:
-                self._loop.is_unready = is_unready
+            is_unready = self._is_declared_unready or self._loop.updates.is_address_lost
+            if is_unready != self._loop.registrar.is_unready:
+                self._loop.registrar.is_unready = is_unready
                 self._repeat_ready()
 
     def _repeat_ready(self) -> None:
@@ -145,7 +145,7 @@ class MemberReports:
         """Sends the ready or leader report again if the view shows that the gateway no longer reflects it."""
         node = view.all_nodes.get(self._loop.node_id)
         with self._lock:
-            if node is not None and node.is_live and node.unready != self._loop.is_unready:
+            if node is not None and node.is_live and node.unready != self._loop.registrar.is_unready:
                 self._repeat_ready()
             if self._leader is not None and self._leader.is_undone_in(view, self._loop.node_id):
                 self._undone_at = view.revision.number
@@ -179,7 +179,9 @@ class MemberReports:
         try:
             if ready.is_pending:
                 self._send_ready(ready, registration)
-            must_repeat = ready.is_acknowledged and not self._loop.is_unready and self._send_leader(registration)
+            must_repeat = (
+                ready.is_acknowledged and not self._loop.registrar.is_unready and self._send_leader(registration)
+            )
         except (GatewayError, CredentialsError) as e:
             _log.debug("A report of node %s failed; retrying: %s", self._loop.node_id, e)
             self.failure = e
@@ -198,8 +200,8 @@ class MemberReports:
             incarnation=registration.incarnation,
             epoch=report.start.epoch,
             bootstrapped=report.start.is_bootstrap and not report.has_been_ready,
-            unready=self._loop.is_unready,
-            has_disk=self._loop.has_disk,
+            unready=self._loop.registrar.is_unready,
+            has_disk=self._loop.registrar.has_disk,
         )
         try:
             self._calls.call(REPORT_READY, request)
@@ -212,10 +214,10 @@ class MemberReports:
         else:
             # The node may have registered with a new session while this call was in flight. That session is still
             # listed as joining, so mark_ready returns False, and the report is sent again.
-            report.is_acknowledged = self._loop.mark_ready(registration.incarnation, report.start.epoch)
+            report.is_acknowledged = self._loop.registrar.mark_ready(registration.incarnation, report.start.epoch)
             with self._lock:
                 # The readiness may have changed during the very first report, which _repeat_ready does not replace.
-                if request.unready != self._loop.is_unready:
+                if request.unready != self._loop.registrar.is_unready:
                     self._repeat_ready()
         self._on_result()
 

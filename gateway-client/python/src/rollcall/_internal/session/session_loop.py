@@ -1,28 +1,26 @@
 """The state machine that keeps one node registered."""
 
 import dataclasses
-import importlib.metadata
 import logging
 import threading
 import time
-from collections import deque
-from typing import Callable, Dict, List, Mapping, Optional, Sequence, Tuple
+from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
 
 from rollcall._internal.base.description import NodeDescription
 from rollcall._internal.base.errors import LOCKED_OUT, REVOKED, CredentialsError, GatewayError
 from rollcall._internal.base.model import Registration, Revision
 from rollcall._internal.concurrent.backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
-from rollcall._internal.concurrent.worker import Worker
-from rollcall._internal.connection.calls import HEARTBEAT, REGISTER_NODE, Calls, DueCheck
-from rollcall._internal.connection.route import ADDRESS_LOST, AdvertisedAddress
+from rollcall._internal.connection.calls import HEARTBEAT, Calls
 from rollcall.v1 import gateway_pb2 as pb
 
-from . import exit_report, grid, local_processes
+from . import exit_report, grid
 from .departure import Departure
-from .details import Details, refuses_details
+from .details import refuses_details
 from .heartbeats import HeartbeatSender
-from .incarnations import Incarnations
+from .registrar import Registrar
+from .schedule import Schedule
 from .session_events import SessionListener, SessionNotifier, SessionState, describe_end
+from .updates import Updates
 
 _log = logging.getLogger("rollcall")
 
@@ -30,17 +28,6 @@ _MAX_REGISTER_BACKOFF = 5.0
 _MIN_CALL_TIMEOUT = 1.0
 _LEAVE_TIMEOUT = 3.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
-# The interval in seconds at which the credential files are checked for changes during a long backoff.
-_FILE_POLL_INTERVAL = 1.0
-# The seconds between two updates of the node's details, once the node has hit a rate limit. At this interval, updates
-# use only half of a node's default write rate limit, and leave the other half for its ready reports and leader reports.
-_THROTTLED_UPDATE_INTERVAL = 2.0
-
-# Read at import time, because an upgrade of the installed package does not change the code of a running process.
-try:
-    _VERSION = importlib.metadata.version("rollcall-client")
-except importlib.metadata.PackageNotFoundError:
-    _VERSION = ""  # A copy of the sources that was not installed has no version.
 
 
 class SessionLoop:
@@ -55,9 +42,6 @@ class SessionLoop:
         REGISTERED → REPLACED     another process has registered as the node
         REGISTERED → EVICTED      the node was evicted
         (any)      → EVICTED      the gateway refuses the node's current certificate as revoked
-
-    Updates are sent by a second thread, so that a slow write delays no heartbeat. That thread never changes the state
-    or calls the listener, but leaves its results to the next heartbeat.
 
     ``on_event`` is called before each callback of the listener, and ``on_end`` when the loop has stopped.
     """
@@ -74,93 +58,47 @@ class SessionLoop:
         self._thread = threading.Thread(target=self._run, name=f"rollcall-session-{node_id}", daemon=True)
         self.node_id = node_id
         self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
-        self.departure = Departure(self, calls, description.leader_eligible)
-        self.member_of_epoch = 0
-        # An epoch that the node presents until it has registered again. Unlike a member, it still follows its namespace
-        # into a new epoch.
-        self.presented_epoch = 0
-        self.is_unready = False
-        self.is_address_lost = False
-        self.on_address_change: Callable[[], None] = lambda: None
-        """Called on the session's thread whenever ``is_address_lost`` has changed."""
-        self.has_disk = False
-        self.is_retiring = False
-        self.has_local_rival = False
-        """Whether another client of this process has begun a later session of the same node."""
-        self.failure = ""
-        """The failure that the deregistration reports, or an empty string for an orderly stop (H2)."""
-        self.lists_nodes = True
-        """Whether a registration's reply should list the other nodes. A node that has a watch does not need them."""
-        self.latest: Optional[Registration] = None
-        """The most recent successful registration, or None before the first one."""
+        self.registrar = Registrar(calls, node_id, description)
+        self.updates = Updates(self.registrar, lambda: self.state is SessionState.REGISTERED, self.send_heartbeat_soon)
+        self._schedule = Schedule()
+        self.departure = Departure(self.registrar, self._schedule, exit_report.forget)
         self.latest_revision: Optional[Revision] = None
         self._calls = calls
-        self._incarnations = Incarnations()  # Changed only while _wake is held.
-        self._details = Details(description)
-        self._address = AdvertisedAddress()
-        self._address.is_lost(self._details.accepted_host)  # The machine may lose it before the first registration.
-        self._updater = Worker(f"rollcall-update-{node_id}", self._send_update)
-        self._update_replies: deque[Registration] = deque()
-        self._is_throttled = False
-        self._is_joining = False
+        self._details = self.registrar.details
         self._on_end = on_end
         self._connected_since = 0.0
         self._heartbeats = HeartbeatSender(calls, self._on_stream_broken)
-        self._state = SessionState.REJOINING
         self._failures = 0
-        # The timestamps, sizes and inodes that the credential files had before the failure that started a long backoff.
-        # The backoff ends early if the files no longer match this value.
-        self._stamp_at_fault: Optional[object] = None
         self._interval_override = float("inf")
-        self._wake = threading.Condition()
-        self._next_step_at = 0.0
-        self._retry_not_before = 0.0
         self._is_heartbeat_due = False  # Whether send_heartbeat_soon was called since the last heartbeat began.
         self._awaits_first_heartbeat = False  # Whether no heartbeat has confirmed the latest registration.
         # The highest epoch that the gateway's replies have shown since the last heartbeat was scheduled, by registry
         # ID.
         self._seen_epochs: Dict[str, int] = {}
-        self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
-        # Held while a registration or an update is sent, so that an older update cannot reach the gateway after a newer
-        # registration. Never acquire _call_lock while holding this lock.
-        self._register_lock = threading.RLock()
+        # Serializes the session's registrations and heartbeats. Never acquire it while holding the registrar's lock.
+        self._call_lock = threading.RLock()
 
     @property
     def state(self) -> SessionState:
-        state = self._state
+        state = self._schedule.state
         return SessionState.DISCONNECTED if state is SessionState.REGISTERED and self.notifier.outage else state
 
     @property
     def registration(self) -> Registration:
-        assert self.latest is not None, "the session has not registered yet"
-        return self.latest
+        return self.registrar.registration
 
     @property
-    def incarnation(self) -> int:
-        return self._incarnations.current
-
-    @property
-    def listed_incarnations(self) -> List[int]:
-        """The sessions that the gateway may list, or remember as members that may still be running."""
-        return self._incarnations.listed(None if self.latest is None else self.latest.incarnation)
+    def latest(self) -> Optional[Registration]:
+        return self.registrar.latest
 
     @property
     def accepted_description(self) -> NodeDescription:
         return self._details.accepted
 
     @property
-    def unsent_update(self) -> Optional[pb.NodeUpdate]:
-        """The details that the gateway has not accepted yet, for the report of a failure."""
-        if not self._details.is_pending:
-            return None
-        latest = self._details.latest
-        host, port = latest.address
-        return pb.NodeUpdate(ip_address=host, port=port, capabilities=latest.capabilities, metadata=latest.metadata)
-
-    @property
     def end_description(self) -> str:
         """Completes the sentence "The session ..." for a terminal state."""
-        return describe_end(self._state, self.has_local_rival)
+        return describe_end(self._schedule.state, self.departure.has_local_rival)
 
     @property
     def connected_for(self) -> float:
@@ -176,20 +114,18 @@ class SessionLoop:
     def heartbeat_interval(self, seconds: float) -> None:
         self._calls.connections.require_own_process()
         self._interval_override = seconds
-        with self._wake:
-            self._next_step_at = min(self._next_step_at, time.monotonic() + self.heartbeat_interval)
-            self._wake.notify_all()
+        self._schedule.step_within(self.heartbeat_interval)
 
     def start(self, timeout: float, canceled: threading.Event) -> None:
         """Registers for the first time on the caller's thread, then starts the session's thread."""
         self._calls.add_observer(self._on_revision)
-        exit_report.track(self, self._calls)
+        exit_report.track(self.departure)
         try:
             self._register_first(timeout, canceled)
             self._thread.start()
         except BaseException as e:
             self.close(remove=self.latest is not None)
-            exit_report.forget(self)
+            exit_report.forget(self.departure)
             if self._thread.ident is None:
                 self._calls.remove_observer(self._on_revision)
             if self.latest is None and _may_have_been_applied(e):
@@ -217,23 +153,10 @@ class SessionLoop:
 
     def start_joining(self) -> None:
         """Registers for the first time in the background, as a joining node (B3). Retries until the loop ends."""
-        self._is_joining = True
+        self.registrar.is_joining = True
         self._calls.add_observer(self._on_revision)
-        exit_report.track(self, self._calls)
+        exit_report.track(self.departure)
         self._thread.start()
-
-    def mark_ready(self, incarnation: int, epoch: int) -> bool:
-        """Makes later registrations declare that the node is a ready member of the epoch.
-
-        ``incarnation`` is the session that sent the ready report. If a new session has begun since, this method changes
-        nothing and returns False.
-        """
-        with self._wake:
-            if incarnation != self.incarnation:
-                return False
-            self.member_of_epoch, self._is_joining = epoch, False
-            self._incarnations.forget_earlier()
-            return True
 
     def update(
         self,
@@ -244,40 +167,7 @@ class SessionLoop:
         self._calls.connections.require_own_process()
         self.require_open()
         self._details.change(address, capabilities, metadata)
-        self._update_soon()
-
-    def set_unready_reason(self, reason: str) -> None:
-        """Publishes in the background why the member is unready. An empty reason removes the previous one."""
-        if self._details.set_unready_reason(reason):
-            self._update_soon()
-
-    def _update_soon(self) -> None:
-        self._updater.start()
-        self._updater.wake()
-
-    def _send_update(self) -> Optional[float]:
-        """Sends the node's latest details to the gateway. Runs on the session's update thread.
-
-        During an outage, this method sends nothing until a heartbeat has succeeded.
-        """
-        with self._register_lock:
-            if self.state is not SessionState.REGISTERED or not self._details.is_pending:
-                self._is_throttled = False
-                return None
-            try:
-                self._update_replies.append(self._send_registration(self._calls.timeout, self.registration.incarnation))
-            except GatewayError as e:
-                if e.code == "FAILED_PRECONDITION" or self._details.refusals:
-                    # Wake the session's thread for a heartbeat. If the session has ended, the heartbeat's reply states
-                    # why. If the gateway has refused the details, that thread tells the listener.
-                    self.send_heartbeat_soon()
-                self._is_throttled |= e.code == "RESOURCE_EXHAUSTED"
-                raise
-        # Send a heartbeat now, so that the gateway can still detect a crash quickly. The gateway treats a broken
-        # heartbeat stream as a crash only if the lease was last renewed on that stream, and the update has just renewed
-        # the lease through a separate call.
-        self.send_heartbeat_soon()
-        return _THROTTLED_UPDATE_INTERVAL if self._is_throttled else None
+        self.updates.send_soon()
 
     def update_now(
         self,
@@ -291,16 +181,16 @@ class SessionLoop:
             previous = self._details.latest
             self._details.change(address, capabilities, metadata)
             try:
-                updated = self._send_registration(self._calls.timeout, self.incarnation)
+                updated = self.registrar.send(self._calls.timeout, self.registrar.incarnation)
             except GatewayError as e:
                 if e.reason == "SESSION_ENDED":
                     self._send_heartbeat()  # After an expiry, this registers the node again with the new details.
-                    if self._state is SessionState.REGISTERED and not self._details.refusals:
+                    if self._schedule.state is SessionState.REGISTERED and not self._details.refusals:
                         return self.registration
                 if not (e.is_transient or refuses_details(e)):
                     self._details.latest = previous
                 if e.reason == "EPOCH_ENDED":
-                    self._schedule(0.0)  # The heartbeat detects the new epoch, and ends the session.
+                    self._schedule.step_in(0.0)  # The heartbeat detects the new epoch, and ends the session.
                 raise
             self._on_updated(updated)
             self._on_response()
@@ -314,13 +204,13 @@ class SessionLoop:
         begun, the update has registered the node again, and is handled like any other registration.
         """
         known = self.registration
-        if updated.incarnation != self.incarnation:
+        if updated.incarnation != self.registrar.incarnation:
             return
         # A higher epoch in the reply normally requires a new session, which the next heartbeat starts. The exception is
         # a reply that gives this session the bootstrap grant, because a new session would lose the grant.
         if updated.epoch > known.epoch and not updated.is_bootstrap:
             return
-        is_registered = self._state is SessionState.REGISTERED
+        is_registered = self._schedule.state is SessionState.REGISTERED
         was_unknown = updated._is_new or updated.revision.registry_id != known.revision.registry_id
         has_new_grant = updated.is_bootstrap and not known.is_bootstrap
         if is_registered and updated._is_new:
@@ -331,8 +221,8 @@ class SessionLoop:
     def heartbeat(self) -> bool:
         self._calls.connections.require_own_process()
         with self._call_lock:
-            if self._state is SessionState.CLOSED:
-                reply = self._calls.call(HEARTBEAT, self._heartbeat_request())
+            if self._schedule.state is SessionState.CLOSED:
+                reply = self._calls.call(HEARTBEAT, self.registrar.heartbeat_request())
                 self.latest_revision = Revision._of(reply)
                 self.notifier.last_response_at = time.time()
                 return bool(reply.status == "acknowledged")
@@ -340,61 +230,43 @@ class SessionLoop:
             return self._send_heartbeat()
 
     def send_heartbeat_soon(self) -> None:
-        with self._wake:
-            if self._state is SessionState.REGISTERED:
+        with self._schedule.lock:
+            if self._schedule.state is SessionState.REGISTERED:
                 self._is_heartbeat_due = True
-                self._schedule(0.0)
+                self._schedule.step_in(0.0)
 
     def require_open(self) -> None:
-        if self._state.is_terminal:
+        if self._schedule.state.is_terminal:
             raise ValueError(f"the session of node {self.node_id} {self.end_description}")
-
-    def stop_soon(self) -> None:
-        """Ends the loop without deregistering the node. Unlike :meth:`close`, this does not wait for its threads."""
-        self._transition_to(SessionState.CLOSED)
 
     def close(self, remove: bool = True) -> None:
         if self._calls.connections.is_inherited:
             return
-        was_open = self._transition_to(SessionState.CLOSED)
+        was_open = self._schedule.transition_to(SessionState.CLOSED)
         try:
             self._heartbeats.stop()
             if self._thread.is_alive() and self._thread is not threading.current_thread():
                 # Wait for the thread first, because a registration in flight could add the node again.
                 self._thread.join()
-            self._updater.close()
+            self.updates.worker.close()
             if was_open and remove:
                 self.departure.leave(min(self._calls.timeout, _LEAVE_TIMEOUT))
-                exit_report.forget(self)
+                exit_report.forget(self.departure)
         finally:  # The user of a notebook may interrupt a close that waits for the gateway.
-            if remove and (was_open or self._state is SessionState.REPLACED):
+            if remove and (was_open or self._schedule.state is SessionState.REPLACED):
                 self.departure.leave_in_background()
         self._on_end()
 
     def _run(self) -> None:
         try:
-            while self._wait():
+            while self._schedule.wait(self._calls.connections.credentials_stamp):
                 self._step()
         finally:
             self._calls.remove_observer(self._on_revision)
             self._heartbeats.close()
-            self._updater.close()
-            if self._state is not SessionState.CLOSED:
+            self.updates.worker.close()
+            if self._schedule.state is not SessionState.CLOSED:
                 self._on_end()
-
-    def _wait(self) -> bool:
-        """Blocks until the next heartbeat or registration is due. Returns False if the session ends first."""
-        with self._wake:
-            while not self._state.is_terminal:
-                remaining = self._next_step_at - time.monotonic()
-                if remaining <= 0:
-                    self._next_step_at = float("inf")
-                    return True
-                fault = self._stamp_at_fault
-                self._wake.wait(remaining if fault is None else min(remaining, _FILE_POLL_INTERVAL))
-                if fault is not None and self._calls.connections.credentials_stamp() != fault:
-                    return True
-        return False
 
     def _step(self) -> None:
         """Sends one heartbeat or registration, and schedules the next.
@@ -402,45 +274,27 @@ class SessionLoop:
         Never raises, because an exception would terminate the session's thread and silently stop the heartbeats.
         """
         stamp = self._calls.connections.credentials_stamp()
-        self._stamp_at_fault = None
+        self._schedule.stamp_at_fault = None
         try:
-            self._check_address()
+            self.updates.check_address(self.notifier)
             with self._call_lock:
-                if self._state is SessionState.REGISTERED:
+                if self._schedule.state is SessionState.REGISTERED:
                     self._send_heartbeat()
-                elif not self._state.is_terminal:
+                elif not self._schedule.state.is_terminal:
                     self._rejoin()
             self.notifier.warn_about_expiry(self._calls.connections)
         except (GatewayError, CredentialsError) as e:
             if self._is_revoked(e, stamp):
                 _log.error("Node %s was revoked: %s", self.node_id, e)
                 self._end(SessionState.EVICTED)
-            elif not self._state.is_terminal:
+            elif not self._schedule.state.is_terminal:
                 self._on_failure(e, stamp)
         except Exception:  # pylint: disable=broad-except
-            if not self._state.is_terminal:
+            if not self._schedule.state.is_terminal:
                 _log.exception("Unexpected error in the session of node %s; the session continues", self.node_id)
-                self._schedule(self.heartbeat_interval)
-        while self._details.refusals and not self._state.is_terminal:
+                self._schedule.step_in(self.heartbeat_interval)
+        while self._details.refusals and not self._schedule.state.is_terminal:
             self.notifier.update_refused(self._details.refusals.popleft())
-
-    def _check_address(self) -> None:
-        """Publishes the loss or the return of the node's address.
-
-        The check concerns the address that the gateway lists, so after an update, the loss lasts until the gateway has
-        accepted the new address.
-        """
-        host = self._details.accepted_host
-        if self._address.is_lost(host) == self.is_address_lost:
-            return
-        self.is_address_lost = not self.is_address_lost
-        if self._details.set_address_loss(ADDRESS_LOST.format(host) if self.is_address_lost else ""):
-            self._update_soon()
-        self.on_address_change()
-        if self.is_address_lost:
-            self.notifier.address_lost(host)
-        else:
-            _log.info("Node %s advertises an address of this machine again: %s", self.node_id, host)
 
     def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
         """Returns whether a failed call shows that the node was revoked, so that its session must end.
@@ -455,7 +309,7 @@ class SessionLoop:
         return (
             isinstance(failure, GatewayError)
             and failure.reason in (REVOKED, *LOCKED_OUT)
-            and (self.latest is not None or self.member_of_epoch != 0)
+            and (self.latest is not None or self.registrar.member_of_epoch != 0)
             and self._calls.connections.credentials_stamp() == stamp_before_call
         )
 
@@ -464,20 +318,20 @@ class SessionLoop:
         accepted_at = self._details.accepted_at
         # Let this heartbeat carry the update check if the next one could be too late for it.
         check = self._calls.check_due_within(grid.max_delay(self.heartbeat_interval))
-        reply = self._heartbeats.send(self._heartbeat_request(check), self._call_timeout())
+        reply = self._heartbeats.send(self.registrar.heartbeat_request(check), self._call_timeout())
         self._on_response()
         if reply.status != "acknowledged":
             if not self._end_if_final(reply.ended):
                 self._register_again(has_lost_lease=reply.ended in (pb.SESSION_END_EXPIRED, pb.SESSION_END_UNKNOWN))
             return False
         if reply.epoch > self.registration.epoch:
-            with self._register_lock:
+            with self.registrar.lock:
                 pass  # An update in flight may have received the new epoch's grant, so wait for its reply.
-        while self._update_replies:
-            self._on_updated(self._update_replies.popleft())
+        while self.updates.replies:
+            self._on_updated(self.updates.replies.popleft())
         self._follow_timing(reply)
         if reply.epoch > self.registration.revision.epoch:
-            self.presented_epoch = 0
+            self.registrar.presented_epoch = 0
             self._register_again(has_lost_lease=False)
         else:
             self._awaits_first_heartbeat = False
@@ -487,10 +341,10 @@ class SessionLoop:
                 # The reply suggests that the gateway has lost an update of the node's details, so send them again, at a
                 # limited rate. If gateways with different histories answer in turn, every reply could suggest a lost
                 # update, and resending without a limit would be a busy loop.
-                self._is_throttled = True
-                self._updater.start()
+                self.updates.is_throttled = True
+                self.updates.worker.start()
             self._schedule_heartbeat()
-            self._updater.wake()
+            self.updates.worker.wake()
         return True
 
     def _follow_timing(self, reply: pb.HeartbeatResponse) -> None:
@@ -498,7 +352,7 @@ class SessionLoop:
         interval = reply.heartbeat_interval_ms / 1000 or known.heartbeat_interval
         timeout = reply.node_timeout_ms / 1000 or known.node_timeout
         if (interval, timeout) != (known.heartbeat_interval, known.node_timeout):
-            self.latest = dataclasses.replace(known, heartbeat_interval=interval, node_timeout=timeout)
+            self.registrar.latest = dataclasses.replace(known, heartbeat_interval=interval, node_timeout=timeout)
 
     def _end_if_final(self, cause: int) -> bool:
         """Ends the loop if the node must not register again, and returns whether the loop has ended.
@@ -509,32 +363,28 @@ class SessionLoop:
             self._end(SessionState.REPLACED)
         elif cause == pb.SESSION_END_REMOVED:
             self._end(SessionState.EVICTED)
-        elif cause == pb.SESSION_END_RESET and self.member_of_epoch != 0:
+        elif cause == pb.SESSION_END_RESET and self.registrar.member_of_epoch != 0:
             # A member must not register again after RESET, because its cluster has ended. It cannot rely on the gateway
             # to refuse it: the gateway can cancel a bootstrap grant without changing the epoch, and would then accept
             # the registration.
             self._end(SessionState.EPOCH_ENDED)
         elif cause == pb.SESSION_END_RESET:
-            self.presented_epoch = 0
-        return self._state.is_terminal
+            self.registrar.presented_epoch = 0
+        return self._schedule.state.is_terminal
 
     def _end(self, state: SessionState) -> None:
-        if self._transition_to(state):
-            exit_report.forget(self)
+        if self._schedule.transition_to(state):
+            exit_report.forget(self.departure)
             self.notifier.session_ended(state, self.end_description)
 
     def _register_again(self, has_lost_lease: bool) -> None:
-        was_registered = self._state is SessionState.REGISTERED
-        self._renew_incarnation()
-        if self._transition_to(SessionState.REJOINING) and was_registered and has_lost_lease:
+        was_registered = self._schedule.state is SessionState.REGISTERED
+        self.registrar.renew_incarnation()
+        if self._schedule.transition_to(SessionState.REJOINING) and was_registered and has_lost_lease:
             self.notifier.lease_lost()
-        if not self._state.is_terminal:  # The listener may have closed the session.
+        if not self._schedule.state.is_terminal:  # The listener may have closed the session.
             _log.info("The registration of node %s is no longer valid; registering again", self.node_id)
             self._rejoin()
-
-    def _renew_incarnation(self) -> None:
-        with self._wake:
-            self._incarnations.renew()
 
     def _rejoin(self) -> None:
         """Registers in the background. Ends the loop if the gateway refuses a member of an earlier epoch (B7)."""
@@ -560,35 +410,11 @@ class SessionLoop:
 
     def _register(self, timeout: float) -> Registration:
         try:
-            return self._send_registration(timeout, self.incarnation)
+            return self.registrar.send(timeout, self.registrar.incarnation)
         except GatewayError as e:
             if e.code == "FAILED_PRECONDITION" and e.reason not in ("EPOCH_ENDED", "EPOCH_UNKNOWN", "RUN_CONFLICT"):
                 return self._resolve_in_doubt(e, timeout)
             raise
-
-    def _send_registration(self, timeout: float, incarnation: int) -> Registration:
-        with self._register_lock, self._details.sending() as description:
-            is_joining = self._is_joining
-            request = pb.RegisterNodeRequest(
-                node_id=self.node_id,
-                ip_address=description.address[0],
-                port=description.address[1],
-                capabilities=description.capabilities,
-                metadata=description.metadata,
-                incarnation=incarnation,
-                has_disk=self.has_disk,
-                member_of_epoch=self.member_of_epoch or self.presented_epoch,
-                joining=is_joining,
-                unready=self.is_unready and not is_joining,
-                leader_ineligible=not description.leader_eligible,
-                run=description.run or "",
-                client_version=_VERSION,
-                process=local_processes.own(),
-                nodes_limit=None if self.lists_nodes else 0,
-            )
-            reply = self._calls.call(REGISTER_NODE, request, timeout)
-            self._details.accepted_at = Revision._of(reply)
-        return Registration._of(incarnation, reply)
 
     def _resolve_in_doubt(self, refusal: GatewayError, timeout: float) -> Registration:
         """Handles the case in which a registration's reply was lost, and the gateway then refused the retry.
@@ -597,30 +423,20 @@ class SessionLoop:
         heartbeat to find out why. If that reason ends the loop, the method raises ``refusal``. Otherwise it registers
         again with a new session id (incarnation).
         """
-        reply = self._calls.call(HEARTBEAT, self._heartbeat_request(), self._call_timeout())
+        reply = self._calls.call(HEARTBEAT, self.registrar.heartbeat_request(), self._call_timeout())
         if self._end_if_final(reply.ended):
             raise refusal
-        self._renew_incarnation()
-        return self._send_registration(timeout, self.incarnation)
-
-    def _heartbeat_request(self, check: Optional[DueCheck] = None) -> pb.HeartbeatRequest:
-        request = pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation)
-        if check:
-            request.enrollment_version, request.revocations_sha256 = check.version, check.revocations_sha256
-        return request
+        self.registrar.renew_incarnation()
+        return self.registrar.send(timeout, self.registrar.incarnation)
 
     def _on_registered(self, registration: Registration) -> None:
         self._connected_since = time.monotonic()
-        self.latest = registration
-        with self._wake:
-            if not self._is_joining:
-                self._incarnations.forget_earlier()
-        self.presented_epoch = 0
+        self.registrar.accept(registration)
         self.latest_revision = registration.revision
-        if not self._transition_to(SessionState.REGISTERED):
+        if not self._schedule.transition_to(SessionState.REGISTERED):
             return
         self._on_response()
-        self._updater.wake()
+        self.updates.worker.wake()
         self.notifier.registered(registration)
         # Send the first heartbeat immediately, because it opens the heartbeat stream, and the gateway detects a crash
         # of this process when that stream closes. However, if the gateway refused the very first heartbeat of the
@@ -639,29 +455,29 @@ class SessionLoop:
         in the meantime.
         """
         known = self.registration.revision
-        with self._wake:
+        with self._schedule.lock:
             has_epoch_ended = self._seen_epochs.get(known.registry_id, 0) > known.epoch
             self._seen_epochs.clear()
             is_due = self._is_heartbeat_due or has_epoch_ended
-            self._schedule(0.0 if is_due else grid.delay(self.heartbeat_interval, time.time()))
+            self._schedule.step_in(0.0 if is_due else grid.delay(self.heartbeat_interval, time.time()))
 
     def _on_revision(self, revision: Revision, _reply: object) -> None:
         """Handles the revision from any reply. Schedules an immediate heartbeat if a new epoch has begun (B5)."""
         self.latest_revision = revision
-        with self._wake:
+        with self._schedule.lock:
             seen = self._seen_epochs.get(revision.registry_id, 0)
             self._seen_epochs[revision.registry_id] = max(seen, revision.epoch)
-            if self._state is SessionState.REGISTERED and revision.epoch > self.registration.revision.epoch:
-                self._schedule(0.0)
+            if self._schedule.state is SessionState.REGISTERED and revision.epoch > self.registration.revision.epoch:
+                self._schedule.step_in(0.0)
 
     def _on_stream_broken(self, cause: GatewayError) -> None:
         """Handles a broken heartbeat stream by scheduling an early heartbeat, which opens a new stream.
 
         Runs on the thread that was reading the broken stream.
         """
-        if self._state is SessionState.REGISTERED:
-            self._honor_retry_delay(cause)
-            self._schedule(min(INITIAL_BACKOFF * jitter.uniform(0.2, 1.0), self.heartbeat_interval))
+        if self._schedule.state is SessionState.REGISTERED:
+            self._schedule.honor_retry_delay(cause)
+            self._schedule.step_in(min(INITIAL_BACKOFF * jitter.uniform(0.2, 1.0), self.heartbeat_interval))
 
     def _on_failure(self, cause: Failure, stamp: object) -> None:
         """Reports a failed heartbeat or registration, and schedules a retry.
@@ -672,38 +488,16 @@ class SessionLoop:
         """
         self.notifier.record_failure(cause)
         if needs_intervention(cause):
-            self._stamp_at_fault = stamp
+            self._schedule.stamp_at_fault = stamp
         if isinstance(cause, GatewayError):
-            self._honor_retry_delay(cause)
-        self._schedule(self._backoff(cause, self.heartbeat_interval))
+            self._schedule.honor_retry_delay(cause)
+        self._schedule.step_in(self._backoff(cause, self.heartbeat_interval))
 
     def _on_response(self) -> None:
         if self.notifier.outage is not None:
             self._connected_since = time.monotonic()
         self._failures = 0
         self.notifier.record_response()
-
-    def _transition_to(self, state: SessionState) -> bool:
-        with self._wake:
-            if self._state.is_terminal:
-                return False
-            self._state = state
-            self._wake.notify_all()
-            return True
-
-    def _schedule(self, delay: float) -> None:
-        """Schedules the next heartbeat or registration to run in ``delay`` seconds.
-
-        If the gateway has requested a retry delay that ends later, that delay is used instead.
-        """
-        with self._wake:
-            self._next_step_at = max(time.monotonic() + delay, self._retry_not_before)
-            self._wake.notify_all()
-
-    def _honor_retry_delay(self, refusal: GatewayError) -> None:
-        if refusal.retry_after is not None:
-            with self._wake:
-                self._retry_not_before = max(self._retry_not_before, time.monotonic() + refusal.retry_after)
 
     def _backoff(self, failure: Failure, max_backoff: float) -> float:
         """Counts a failure, and returns the seconds to wait before the next retry."""
