@@ -16,7 +16,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The tests run gateways inside the test JVM, so give that JVM the same options as a released gateway. -->
     <!-- The last three options restore defaults, because a test JVM runs many gateways and has no optimizing compiler. -->
-    <test.jvm.flags>@../app/jvm.options -XX:MaxNewSize=680m -XX:C1MaxInlineLevel=9 -XX:C1MaxInlineSize=35</test.jvm.flags>
+    <!-- Pekko 2 needs access to jdk.internal.misc. -->
+    <test.jvm.flags>@../app/jvm.options --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED -XX:MaxNewSize=680m -XX:C1MaxInlineLevel=9 -XX:C1MaxInlineSize=35</test.jvm.flags>
   </properties>
 
   <dependencies>

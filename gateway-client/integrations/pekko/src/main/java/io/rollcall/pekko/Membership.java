@@ -156,7 +156,7 @@ final class Membership implements Extension {
 
     private void join(ClusterMember member) {
         try {
-            Props reporter = Props.create(LeaderReporter.class, () -> new LeaderReporter(cluster, member));
+            Props reporter = Props.create(LeaderReporter.class, cluster, member);
             system.systemActorOf(reporter, "rollcallLeaderReporter");
             new ClusterJoiner(cluster, member, log).join();
             cluster.registerOnMemberUp((Runnable) () -> system.dispatcher().execute(() -> ready.complete(Done.done())));
