@@ -240,10 +240,10 @@ def _class_archive() -> List[str]:
 
     Creating the archive takes time, which pays off only in the long tests. The other tests use it if it exists.
     """
-    script = 'source "$1"; ' + ("archive_gateway_classes >&2; " if LONG else "")
-    script += 'use_class_archive "$GATEWAY"; printf "%s\\n" "${CLASS_ARCHIVE[@]}"'
+    script = 'source "$1"; gateway_class_archive' + (" create" if LONG else "")
     command = ["bash", "-c", script, "bash", str(ROOT / "scripts" / "lib.sh")]
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines()
+    archive = subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    return [f"-XX:SharedArchiveFile={archive}", "-Xlog:cds=off"] if archive else []
 
 
 class Gateway:

@@ -25,6 +25,7 @@
         <include>licenses/*</include>
         <include>lib/rollcall.jar</include>
         <include>lib/launcher.sh</include>
+        <include>lib/class-archives.sh</include>
         <include>lib/tool.options</include>
         <include>share/bash-completion/completions/rollcall</include>
         <include>share/man/man1/*</include>

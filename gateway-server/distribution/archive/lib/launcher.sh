@@ -1,11 +1,13 @@
 # shellcheck shell=sh
 # The part that the launchers in bin/ and create-class-archive have in common. Set $home to the root of the installation
-# before you source this file. A launcher then calls run_server or run_tool. The checkout's launcher of the client uses
-# only the functions for the class cache.
+# before you source this file. A launcher then calls run_server or run_tool. The checkout's launchers use only the
+# class-data archives.
 # shellcheck disable=SC2154
 
 min_java=25
 runtime='' archive='' cache_option='' marker_option='' bin_option=''
+# shellcheck source=gateway-server/distribution/archive/lib/class-archives.sh
+. "$home/lib/class-archives.sh"
 
 fail() {
   printf '%s: %s\n' "${0##*/}" "$*" >&2
@@ -104,14 +106,6 @@ signal_wrapper() {
   printf '%s\n' nice -n 0
 }
 
-# Prints the path of the class-data archive for this installation and this build of Java. The JVM recognizes a changed jar
-# only by its size and timestamp. A reproducible build can preserve both, and the JVM would then run the archived
-# classes of the old jar. The name therefore depends on the contents of Rollcall's jars, which also list the libraries.
-class_archive() {
-  checksum=$({ printf '%s\n' "$home" "$runtime" && cat "$home"/lib/rollcall*.jar; } | cksum)
-  printf '%s\n' "$home/lib/classes-${checksum%% *}.jsa"
-}
-
 # launch JVM_OPTIONS_FILE JAR ARGUMENT...: replaces this process with the JVM, so that signals reach the program.
 launch() {
   # To create its performance counters, a JVM changes into /tmp/hsperfdata_USER. It stays there if it cannot read its
@@ -139,105 +133,6 @@ run_server() {
   done
   [ -n "$archive" ] || [ "$2" != serve ] || use_class_cache gateway "$home/lib/$1" "$home"/lib/*.jar
   launch "$home/conf/jvm.options" "$@"
-}
-
-# protect_directory PATH USER_ID: creates the directory if it is missing, and fails if anyone but that user and root could
-# replace it. PATH is absolute. Each parent is checked before its child, so a checked directory cannot change afterward.
-# A symbolic link fails too, because its target has other parents.
-protect_directory() {
-  [ -z "$1" ] || protect_directory "${1%/*}" "$2" || return 1
-  [ -e "${1:-/}" ] || mkdir -m 700 "$1" || return 1
-  # In a sticky directory, such as /tmp, users cannot rename each other's files.
-  [ -n "$(find "${1:-/}" -prune -type d \( -user 0 -o -user "$2" \) \( -perm -1000 -o ! -perm -020 ! -perm -002 \))" ]
-}
-
-# client_cache_kind ARGUMENT...: prints the kind of class-data archive for a command of the client, or nothing if the
-# command needs none. Commands for the administration API and for the node port load different classes. A wrong guess only
-# makes the command slower.
-client_cache_kind() {
-  case "$* " in
-    "node watch "*) ;;
-    "namespace "* | "team "* | "join-token "* | "api-token "*) echo admin ;;
-    "status "* | "node "* | "cluster "*)
-      case "$* " in
-        *" --credentials"* | *" --cert"*) echo node ;;
-        *" --admin"* | "status "[!-]* | "node "[a-z]*[a-z]" "[a-z]* | "cluster "[a-z]*[a-z]" "[a-z]*) echo admin ;;
-        *) if [ -n "${ROLLCALL_CREDENTIALS:-}" ]; then echo node; else echo admin; fi ;;
-      esac
-      ;;
-  esac
-}
-
-# use_class_cache KIND CLASS_PATH JAR...: sets $archive to the user's class-data archive for one KIND of work, which
-# halves the CPU time of a start. If there is no archive yet, this run lists the classes that it loads. A background
-# process archives them once the program has reported that it has done such work (see ClassCache.java). The JVM needs the
-# options in $cache_option and $marker_option. Does nothing if KIND is empty.
-#
-# shellcheck disable=SC3067 # Every sh that runs Java supports -O.
-use_class_cache() {
-  [ -n "$1" ] || return 0
-  [ -n "$runtime" ] || prepare_java
-  # The cache is optional, and a minimal image may lack the programs that it needs.
-  for program in cksum find id ls mkdir mv nice rm sed sleep wc; do
-    command -v "$program" >/dev/null || return 0
-  done
-  # The JVM executes what is in an archive, so use only the current user's own cache. After "sudo -E", root still has
-  # another user's HOME.
-  [ -O "${XDG_CACHE_HOME:-${HOME:-}}" ] || return 0
-  cache=${XDG_CACHE_HOME:-$HOME/.cache}/rollcall
-  case $cache in *[:%]* | [!/]*) return 0 ;; esac # The JVM would interpret these characters.
-  protect_directory "$cache" "$(id -u)" 2>/dev/null && [ -O "$cache" ] || return 0
-  # Use the cache only if no other user can enter it, because the umask may have left its files writable for others.
-  [ -n "$(find "$cache" -prune ! -perm -010 ! -perm -001)" ] || return 0
-  entry=$(shift && describe_class_path "$@" | cksum)
-  entry=$cache/$1-${entry%% *}
-
-  # A truncated archive crashes the JVM, so each archive is named after its size, which is checked here. The JVM detects
-  # other damage itself.
-  for file in "$entry"/[0-9]*; do
-    if [ -O "$file" ] && [ -r "$file" ] && [ "$(($(wc -c <"$file")))" = "${file##*/}" ]; then
-      archive=$file cache_option=-XX:+VerifySharedSpaces
-      return
-    fi
-  done
-  # Creating the entry's directory serves as a lock, so that only one run fills the cache. If that run fails, the
-  # directory remains, and prevents another attempt until it is deleted here an hour later.
-  find "$cache" -maxdepth 1 -name "$1-*" -mmin +60 -exec rm -rf {} + 2>/dev/null || true
-  mkdir "$entry" 2>/dev/null || return 0
-  cache_option=-XX:DumpLoadedClassList=$entry/list marker_option=-Drollcall.classCache=$entry
-  (fill_class_cache "$1" "$2" &) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
-}
-
-# describe_class_path CLASS_PATH JAR...: prints everything on which an archive depends. That includes the timestamps,
-# because the JVM ignores an archive once one has changed. For the contents, see class_archive.
-describe_class_path() {
-  printf '%s\n' "$runtime" "$1"
-  shift
-  LC_ALL=C TZ=UTC ls -ln "$@"
-  for file; do
-    shift
-    case ${file##*/} in rollcall*) set -- "$@" "$file" ;; esac
-  done
-  cat "$@"
-}
-
-# archivable_classes LIST: prints the JVM's list of loaded classes, without the entries that would keep picocli out of an
-# archive. picocli 4.7 is compiled for Java 5, and JDK 25 omits such a class if it had to link it while dumping. It does
-# that for the resolved constants (@cp) and the lambdas that refer to the class.
-archivable_classes() {
-  sed -E '\#^@cp (picocli|io/rollcall/cli|io/rollcall/server/app)/#d; /^@lambda-proxy .*picocli/d' "$1"
-}
-
-# fill_class_cache KIND CLASS_PATH
-fill_class_cache() {
-  cd /
-  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  while [ ! -e "$entry/$1" ] && kill -0 $$; do sleep 1; done
-  [ -e "$entry/$1" ] || exec rm -r "$entry"
-  archivable_classes "$entry/list" >"$entry/copy"
-  nice "$java" -Xshare:dump -Xmx128m -XX:+UseSerialGC "-XX:SharedClassListFile=$entry/copy" \
-    "-XX:SharedArchiveFile=$entry/new" -cp "$2" && mv "$entry/new" "$entry/$(($(wc -c <"$entry/new")))"
-  rm -f "$entry/list" "$entry/copy" "$entry/new"
 }
 
 # run_tool JAR ARGUMENT...: runs a program that should start quickly and use little memory.

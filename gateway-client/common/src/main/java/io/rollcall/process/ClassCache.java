@@ -3,7 +3,7 @@ package io.rollcall.process;
 import java.io.File;
 
 /**
- * The program's side of the class-data archives that {@code launcher.sh} keeps. The launcher has the JVM list the
+ * The program's side of the class-data archives that {@code class-archives.sh} keeps. The launcher has the JVM list the
  * classes that it loads, and archives that list only if the program reports that it has done its usual work.
  */
 public final class ClassCache {

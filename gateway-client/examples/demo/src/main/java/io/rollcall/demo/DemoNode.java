@@ -1,8 +1,6 @@
 package io.rollcall.demo;
 
 import io.rollcall.process.StopSignal;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -50,11 +48,6 @@ public final class DemoNode implements Callable<Integer> {
             description = "Pause between two writes or broadcasts. Default: ${DEFAULT-VALUE}.")
     private long stepMillis;
 
-    @Option(
-            names = "--stop-with-stdin",
-            description = "Exits when standard input is closed, as happens when the parent process dies.")
-    private boolean stopWithStdin;
-
     private final Consumer<String> out;
 
     public DemoNode(Consumer<String> out) {
@@ -72,11 +65,6 @@ public final class DemoNode implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (stopWithStdin) {
-            Thread reader = new Thread(DemoNode::exitWithParent, "parent-watch");
-            reader.setDaemon(true);
-            reader.start();
-        }
         try (Workload workload = start()) {
             print("is a member of the " + (framework == Framework.RATIS ? "Ratis group" : "JGroups cluster"));
             work(workload);
@@ -89,19 +77,6 @@ public final class DemoNode implements Callable<Integer> {
             print("giving up: " + e);
             return CommandLine.ExitCode.SOFTWARE;
         }
-    }
-
-    /**
-     * Exits this process when its parent process exits for any reason. Standard input is a pipe from the parent, so the
-     * end of the input shows that the parent is gone.
-     */
-    private static void exitWithParent() {
-        try {
-            System.in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-            System.err.println("cannot read standard input: " + e.getMessage());
-        }
-        System.exit(0);
     }
 
     private Workload start() throws Exception {

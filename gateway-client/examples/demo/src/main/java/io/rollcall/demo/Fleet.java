@@ -1,45 +1,51 @@
 package io.rollcall.demo;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Supervises the demo's node processes. Staggers their initial starts. Whenever a process dies, restarts it after a
- * delay. Not thread-safe.
+ * Runs a Ratis group and a JGroups cluster, with a process for each node. One thread staggers their starts, kills a node
+ * from time to time, and restarts every node that has died.
  */
-final class Fleet {
+final class Fleet implements AutoCloseable {
 
+    private static final int NODES_PER_NAMESPACE = 3;
+    private static final int FIRST_PORT = 5001;
     private static final Duration STAGGER = Duration.ofMillis(300);
     private static final Duration RESTART_DELAY = Duration.ofSeconds(10);
     private static final Duration TICK = Duration.ofMillis(250);
 
-    private final List<NodeProcess> nodes;
+    private final List<NodeProcess> nodes = new ArrayList<>();
     private final Operator operator;
-    private final FailureSchedule failures;
-    private final boolean noKill;
+    private final FailureSchedule failures = new FailureSchedule(new Random());
+    private final ScheduledExecutorService supervisor = Executors.newSingleThreadScheduledExecutor();
     /** The scheduled start time of each node that is not running, as a {@link System#nanoTime} value. */
     private final Map<NodeProcess, Long> startTimes = new HashMap<>();
 
     private long nextKill;
 
-    Fleet(List<NodeProcess> nodes, Operator operator, FailureSchedule failures, boolean noKill) {
-        this.nodes = List.copyOf(nodes);
-        this.operator = operator;
-        this.failures = failures;
-        this.noKill = noKill;
-    }
-
-    /** Runs until the thread is interrupted. */
-    void run() throws InterruptedException {
-        scheduleStarts();
-        while (true) {
-            supervise();
-            Thread.sleep(TICK);
+    Fleet(Children children, List<String> targets, Path certs) throws IOException {
+        int port = FIRST_PORT - 1;
+        for (Framework framework : Framework.values()) {
+            for (int id = 1; id <= NODES_PER_NAMESPACE; id++) {
+                port = Children.freePortFrom(port + 1);
+                nodes.add(new NodeProcess(framework, id, port, targets, certs, children));
+            }
         }
+        operator = new Operator(targets, certs);
+        scheduleStarts();
+        supervisor.scheduleWithFixedDelay(this::supervise, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void scheduleStarts() {
@@ -51,10 +57,14 @@ final class Fleet {
     }
 
     private void supervise() {
-        nodes.forEach(this::supervise);
-        if (!noKill && System.nanoTime() - nextKill >= 0) {
-            killOne();
-            nextKill = System.nanoTime() + failures.nextKillDelay().toNanos();
+        try {
+            nodes.forEach(this::supervise);
+            if (System.nanoTime() - nextKill >= 0) {
+                nextKill = System.nanoTime() + failures.nextKillDelay().toNanos();
+                killOne();
+            }
+        } catch (RuntimeException e) { // The executor would silently stop calling this method.
+            System.err.println("cannot supervise the nodes: " + e.getMessage());
         }
     }
 
@@ -105,9 +115,12 @@ final class Fleet {
                         && members.contains(node.id()));
     }
 
-    /** Stops all nodes gracefully and waits for them to exit. */
-    void stop() {
-        nodes.forEach(NodeProcess::requestStop);
-        nodes.forEach(NodeProcess::awaitExit);
+    /** Stops all nodes gracefully, and waits for them to exit. */
+    @Override
+    public void close() {
+        supervisor.shutdownNow();
+        supervisor.close();
+        Children.stop(nodes.stream().flatMap(node -> node.silence().stream()).toList());
+        operator.close();
     }
 }

@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,31 +18,27 @@ final class NodeProcess {
             "-Xmx96m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-Xshare:auto",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow");
 
     private final String namespace;
     private final int id;
+    private final Children children;
     private final List<String> command;
     private volatile @Nullable Process process;
     private volatile boolean isStopping;
 
-    NodeProcess(Framework framework, int id, int port, List<String> targets, Path certs, Path storage) {
+    NodeProcess(Framework framework, int id, int port, List<String> targets, Path certs, Children children) {
         this.namespace = framework.namespace();
         this.id = id;
+        this.children = children;
         this.command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), DemoNode.class.getName()));
-        command.addAll(List.of("--target", String.join(",", targets)));
-        command.addAll(List.of("--framework", framework.name(), "--port", Integer.toString(port)));
-        command.addAll(List.of("--certs", directory(certs, namespace, id).toString()));
-        command.addAll(List.of("--storage", directory(storage, namespace, id).toString(), "--stop-with-stdin"));
-    }
-
-    static Path directory(Path root, String namespace, int id) {
-        return root.resolve(namespace).resolve("node-" + id);
+        command.addAll(List.of("--target=" + String.join(",", targets), "--framework=" + framework, "--port=" + port));
+        command.add("--certs=" + certs.resolve(toString()));
+        command.add("--storage=" + children.directory().resolve(toString()));
     }
 
     String namespace() {
@@ -55,12 +51,9 @@ final class NodeProcess {
 
     void start() {
         try {
-            Process started =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            Process started = children.start(new ProcessBuilder(Children.tethered(command)));
             process = started;
-            Thread output = new Thread(() -> copyOutput(started), this + "-output");
-            output.setDaemon(true);
-            output.start();
+            Thread.ofVirtual().start(() -> copyOutput(started));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start node " + id + " of " + namespace, e);
         }
@@ -89,31 +82,10 @@ final class NodeProcess {
         }
     }
 
-    void requestStop() {
+    /** Stops showing the node's output, and returns its process for the caller to stop. */
+    Optional<Process> silence() {
         isStopping = true;
-        Process running = process;
-        if (running != null) {
-            try {
-                running.getOutputStream().close();
-            } catch (IOException e) {
-                System.err.println(this + ": could not be stopped gracefully: " + e.getMessage());
-            }
-        }
-    }
-
-    void awaitExit() {
-        Process running = process;
-        if (running == null) {
-            return;
-        }
-        try {
-            if (!running.waitFor(5, TimeUnit.SECONDS)) {
-                running.toHandle().destroyForcibly();
-            }
-        } catch (InterruptedException _) {
-            running.toHandle().destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        return Optional.ofNullable(process);
     }
 
     boolean isRunning() {

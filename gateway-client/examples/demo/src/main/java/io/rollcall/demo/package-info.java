@@ -2,8 +2,8 @@
  * Demo nodes, which form a Ratis group in one namespace and a JGroups cluster in another. From time to time, a node is
  * killed and restarted.
  *
- * <p>{@code DemoFleet} starts, kills and restarts one {@code DemoNode} process per node, and {@code FailureSchedule}
- * chooses which node to kill and when. {@code RatisCounter} and {@code JGroupsBroadcast} show how an application uses
+ * <p>{@code Demo} starts the {@code Gateways} and the {@code Fleet}, which starts, kills and restarts one {@code DemoNode}
+ * process per node. {@code RatisCounter} and {@code JGroupsBroadcast} show how an application uses
  * the adapters.
  */
 @NullMarked

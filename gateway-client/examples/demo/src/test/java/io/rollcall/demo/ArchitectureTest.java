@@ -28,6 +28,7 @@ class ArchitectureTest {
                     "io.rollcall.demo..",
                     "io.rollcall.process",
                     "picocli..",
+                    "tools.jackson..",
                     "io.rollcall.ratis",
                     "org.apache.ratis..",
                     "org.jgroups..",

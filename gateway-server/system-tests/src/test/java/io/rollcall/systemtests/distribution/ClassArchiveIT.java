@@ -43,7 +43,7 @@ class ClassArchiveIT {
                 chmod +x jre/bin/java
                 mkdir -p 'my home/lib'
                 cp -R "$1/bin" 'my home'
-                cp "$1"/lib/{rollcall*,launcher.sh,create-class-archive} 'my home/lib'
+                cp "$1"/lib/{rollcall*,launcher.sh,class-archives.sh,create-class-archive} 'my home/lib'
                 """, Distribution.tree());
     }
 

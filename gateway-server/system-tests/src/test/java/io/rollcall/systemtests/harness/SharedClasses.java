@@ -11,12 +11,6 @@ import java.util.List;
  * archive once for each build.
  */
 public final class SharedClasses {
-    /**
-     * A separator line in the shell output that {@link #createArchive} parses. Progress messages come before this line,
-     * and JVM options come after it, one per line.
-     */
-    private static final String MARKER = "options:";
-
     private static List<String> options;
 
     private SharedClasses() {}
@@ -39,21 +33,19 @@ public final class SharedClasses {
      *     script.
      */
     public static List<String> createArchive(Path library, Path javaHome) {
-        String script = "set -euo pipefail; source \"$1\"; archive_gateway_classes; use_class_archive \"$GATEWAY\"; "
-                + "printf '%s\\n' " + MARKER + " \"${CLASS_ARCHIVE[@]}\"";
-        ProcessBuilder builder =
-                new ProcessBuilder("bash", "-c", script, "bash", library.toString()).redirectErrorStream(true);
-        builder.environment()
-                .merge("PATH", javaHome.resolve("bin").toString(), (path, javaBin) -> javaBin + ":" + path);
+        String script = "set -euo pipefail; source \"$1\"; gateway_class_archive create";
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", script, "bash", library.toString());
+        builder.environment().put("JAVA_HOME", javaHome.toString());
         try {
             Process process = builder.start();
             List<String> output = process.inputReader().lines().toList();
+            process.errorReader().lines().forEach(System.out::println);
             if (process.waitFor() != 0) {
                 throw new AssertionError("lib.sh failed: " + output);
             }
-            int marker = output.indexOf(MARKER);
-            output.subList(0, marker).forEach(System.out::println);
-            return output.subList(marker + 1, output.size());
+            return output.isEmpty()
+                    ? List.of("-Xshare:auto")
+                    : List.of("-Xshare:auto", "-XX:SharedArchiveFile=" + output.getFirst(), "-Xlog:cds=off");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

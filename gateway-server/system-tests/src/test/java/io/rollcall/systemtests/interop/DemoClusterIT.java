@@ -7,7 +7,6 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
-import io.rollcall.demo.DemoFleet;
 import io.rollcall.demo.DemoNode;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -165,26 +164,6 @@ class DemoClusterIT {
 
             assertThat(node.terminate()).isZero();
             assertThat(observer.nodes().nodes()).isEmpty();
-        }
-    }
-
-    @Test
-    void theFleet_stopsItsNodesAndExitsWithZeroAfterSigterm() throws Exception {
-        try (RunningGateway gateway = GatewayBuilder.in(dir).start();
-                ChildProcess fleet = ChildProcess.java(
-                        System.getProperty("java.class.path"),
-                        DemoFleet.class.getName(),
-                        List.of(
-                                "--target=" + gateway.target(),
-                                "--certs=" + gateway.certs().dir(),
-                                "--storage=" + dir.resolve("nodes"),
-                                "--nodes-per-namespace=1"))) {
-            fleet.awaitText("beta/node-1: started");
-            List<ProcessHandle> nodes =
-                    ProcessHandle.of(fleet.pid()).orElseThrow().children().toList();
-
-            assertThat(fleet.terminate()).isZero();
-            await().untilAsserted(() -> assertThat(nodes).hasSize(2).noneMatch(ProcessHandle::isAlive));
         }
     }
 }

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,8 +51,7 @@ class BuildScriptIT {
             Files.createDirectories(root.resolve(file).getParent());
             Files.createFile(root.resolve(file));
         }
-        Files.createDirectories(root.resolve("scripts"));
-        Files.copy(Checkout.path("scripts/lib.sh"), root.resolve("scripts/lib.sh"));
+        ScriptLibrary.copyTo(root);
         FakeProgram.write(root.resolve("bin/mvn"), MAVEN);
     }
 

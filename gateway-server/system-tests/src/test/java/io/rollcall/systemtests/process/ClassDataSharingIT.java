@@ -45,10 +45,13 @@ class ClassDataSharingIT {
         Files.createDirectories(target.resolve("lib"));
         Files.createFile(target.resolve("rollcall-gateway-server.jar"));
         Files.createFile(target.resolve("lib/one.jar"));
-        for (String script : List.of("scripts/lib.sh", "gateway-server/distribution/archive/lib/launcher.sh")) {
+        for (String script : List.of(
+                "gateway-server/distribution/archive/lib/launcher.sh",
+                "gateway-server/distribution/archive/lib/class-archives.sh")) {
             Files.createDirectories(root.resolve(script).getParent());
             Files.copy(Checkout.path(script), root.resolve(script));
         }
+        ScriptLibrary.copyTo(root);
         javaHome = jdk("25");
     }
 
@@ -59,12 +62,13 @@ class ClassDataSharingIT {
     private Path jdk(String version) throws IOException {
         Path home = root.resolve("jdk-" + version);
         FakeProgram.write(home.resolve("bin/java"), """
-                if [ "$2" = -Xshare:dump ]; then
-                  echo classes >"${1#*=}"
-                  exit
-                fi
+                case "$*" in
+                  -Xshare:dump*) echo classes >"${5#*=}"; exit ;;
+                  *DumpLoadedClassList*) ;;
+                  *) exit ;;
+                esac
                 [ ! -e cannot-start ] || exit 1
-                echo java/lang/Object >"${1#*=}"
+                echo java/lang/Object >"${3#*=}"
                 echo "Gateway ready: nodes localhost:1, console https://localhost:2"
                 exec sleep 600
                 """);
@@ -96,15 +100,17 @@ class ClassDataSharingIT {
         assertThat(createArchive()).isEqualTo(first);
         assertThat(Files.getLastModifiedTime(archive)).isEqualTo(createdAt);
 
-        FileTime beforeTheJars = FileTime.from(createdAt.toInstant().minusSeconds(3600));
-        Files.setLastModifiedTime(archive, beforeTheJars);
-        Files.setLastModifiedTime(target.resolve("rollcall-gateway-server.jar"), beforeTheJars);
-        Files.setLastModifiedTime(target.resolve("lib"), beforeTheJars);
-        assertThat(createArchive()).as("only lib/one.jar is newer").isEqualTo(first);
-        assertThat(Files.getLastModifiedTime(archive)).isGreaterThan(beforeTheJars);
+        Files.setLastModifiedTime(
+                target.resolve("lib/one.jar"),
+                FileTime.from(createdAt.toInstant().minusSeconds(3600)));
+        List<String> second = createArchive();
+        assertThat(second)
+                .as("only the time of lib/one.jar has changed")
+                .isNotEqualTo(first)
+                .hasSameSizeAs(first);
 
         javaHome = jdk("26");
-        assertThat(createArchive()).isNotEqualTo(first);
+        assertThat(createArchive()).isNotEqualTo(second).hasSameSizeAs(first);
         assertThat(archives()).hasSize(1).doesNotContain(archive.getFileName().toString());
     }
 
@@ -146,7 +152,7 @@ class ClassDataSharingIT {
     }
 
     /**
-     * These cases do not include a truncated archive, which would crash the JVM. {@code scripts/lib.sh} never leaves a
+     * These cases do not include a truncated archive, which would crash the JVM. {@code class-archives.sh} never leaves a
      * truncated archive, because the script writes to a temporary file and renames that file once it is complete.
      */
     @ParameterizedTest

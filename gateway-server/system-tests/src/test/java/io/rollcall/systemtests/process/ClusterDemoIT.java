@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +29,8 @@ class ClusterDemoIT {
     private static final String FAILOVER = "To cause a failover, run: kill -9 ";
 
     @Test
-    void killingTheSuggestedGateway_movesBothNamespacesToTheOpenConsole_evenAfterRebalancing(@TempDir Path dir)
-            throws Exception {
+    void killingTheSuggestedGateway_movesItsNamespaces_evenAfterRebalancing_andKillingTheDemoLeavesNothing(
+            @TempDir Path dir) throws Exception {
         String path = Path.of(Tool.ETCD.path()).getParent() + ":" + System.getenv("PATH");
         Path temporary = Files.createDirectory(dir.resolve("tmp"));
         String command = "cd \"$1\" && exec \"$2\" --cluster --log-level info --port 0 --console-port 0";
@@ -46,24 +49,38 @@ class ClusterDemoIT {
                             !script.isAlive() || script.lines().stream().anyMatch(line -> line.startsWith(FAILOVER)));
             String console = script.awaitLine("  Console   ").substring("  Console   ".length());
             assertThat(script.awaitLine("gateway-2 | Gateway ready")).endsWith(console);
-            AuditLines survivor = new AuditLines(onlyFileIn(temporary).resolve("gateway-2"));
 
+            // The gateways' IDs are random, so either may own the namespaces once each has its share of the slots.
             await("the end of rebalancing")
                     .atMost(Duration.ofMinutes(2))
-                    .until(() -> script.lines().stream()
-                            .anyMatch(line -> line.matches("gateway-2 \\| .* owns 26 of 64 slots")));
-            assertThat(survivor.of("namespace-opened")).isEmpty();
+                    .during(Duration.ofSeconds(5))
+                    .until(stable(() -> script.lines().stream()
+                            .filter(line -> line.matches("gateway-2 \\| .* owns \\d+ of 64 slots"))
+                            .count()));
+            List<String> advice =
+                    script.lines().subList(lastAdviceIn(script.lines()), lastAdviceIn(script.lines()) + 2);
+            String killed = advice.get(1).replaceFirst("That stops (.*), and .*", "$1");
+            String survivor = killed.equals("gateway-1") ? "gateway-2" : "gateway-1";
+            AuditLines log = new AuditLines(onlyFileIn(temporary).resolve(survivor));
+            int opened = log.of("namespace-opened").size();
 
-            long pid = Long.parseLong(
-                    script.awaitLine(FAILOVER).substring(FAILOVER.length()).split(" ", 2)[0]);
-            ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+            ProcessHandle.of(Long.parseLong(advice.get(0).substring(FAILOVER.length())))
+                    .orElseThrow()
+                    .destroyForcibly();
 
-            assertThat(script.awaitLine("==> gateway-2 took over"))
-                    .matches(".* all namespaces \\d+[.,]\\d\\d s after gateway-1 exited");
-            await().untilAsserted(
-                            () -> assertThat(survivor.of("namespace-opened")).hasSize(2));
+            assertThat(script.awaitLine("==> " + survivor + " took over"))
+                    .matches(".* all namespaces \\d+\\.\\d\\d s after " + killed + " exited");
+            await().untilAsserted(() -> assertThat(log.of("namespace-opened")).hasSizeGreaterThan(opened));
+
+            List<ProcessHandle> started =
+                    ProcessHandle.of(script.pid()).orElseThrow().descendants().toList();
+            script.kill();
+            await().until(() -> started.stream()
+                    .noneMatch(process ->
+                            process.isAlive() && process.info().command().isPresent()));
+            assertThat(temporary).isEmptyDirectory();
         } finally {
-            script.terminateIfAlive(); // SIGKILL would leave etcd and the gateways running.
+            script.terminateIfAlive();
         }
     }
 
@@ -71,5 +88,18 @@ class ClusterDemoIT {
         try (Stream<Path> files = Files.list(directory)) {
             return files.collect(MoreCollectors.onlyElement());
         }
+    }
+
+    /** Returns a condition that holds whenever the count is positive, and the same as at the previous check. */
+    private static Callable<Boolean> stable(LongSupplier count) {
+        AtomicLong previous = new AtomicLong();
+        return () -> previous.getAndSet(count.getAsLong()) == previous.get() && previous.get() > 0;
+    }
+
+    private static int lastAdviceIn(List<String> lines) {
+        return lines.lastIndexOf(lines.stream()
+                .filter(line -> line.startsWith(FAILOVER))
+                .toList()
+                .getLast());
     }
 }

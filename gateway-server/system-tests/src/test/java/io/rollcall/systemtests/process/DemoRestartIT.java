@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,13 +70,30 @@ class DemoRestartIT {
         awaitExitOfAllProcesses();
     }
 
+    @Test
+    void theDemo_takesFreePorts_ifTheUsualOnesAreBusy() throws Exception {
+        try (ServerSocket _ = new ServerSocket(8090, 1, InetAddress.getLoopbackAddress());
+                ServerSocket _ = new ServerSocket(8443, 1, InetAddress.getLoopbackAddress())) {
+            ChildProcess demo = runUntilBothClustersWork("");
+
+            assertThat(demo.awaitLine("Gateway ready:"))
+                    .doesNotContain(":8090,")
+                    .doesNotEndWith(":8443");
+            assertThat(demo.terminate()).isZero();
+        }
+    }
+
     @AfterEach
     void killRemainingProcesses() {
         started.forEach(ProcessHandle::destroyForcibly);
     }
 
     private ChildProcess runUntilBothClustersWork() throws IOException {
-        String command = "cd \"$1\" && exec \"$2\" --demo --port 0 --console-port 0";
+        return runUntilBothClustersWork("--port 0 --console-port 0");
+    }
+
+    private ChildProcess runUntilBothClustersWork(String options) throws IOException {
+        String command = "cd \"$1\" && exec \"$2\" --demo " + options;
         ChildProcess script = ChildProcess.command(
                 List.of(
                         "bash",

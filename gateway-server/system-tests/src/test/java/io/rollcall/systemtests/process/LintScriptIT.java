@@ -44,6 +44,8 @@ class LintScriptIT {
         Files.createDirectories(root.resolve("gateway-client/python"));
         Files.createDirectory(root.resolve(".git"));
         Files.copy(Checkout.path("scripts/lint"), root.resolve("scripts/lint"));
+        Files.createDirectories(root.resolve("admin-ui/src/main/jte"));
+        ScriptLibrary.copyTo(root);
         Files.writeString(root.resolve("scripts/lib.sh"), Files.readString(Checkout.path("scripts/lib.sh")) + LIBRARY);
     }
 

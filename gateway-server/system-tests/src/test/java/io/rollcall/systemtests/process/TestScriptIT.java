@@ -63,7 +63,8 @@ class TestScriptIT {
         for (String name : List.of("test", "test-phases.sh", "test-parts.sh")) {
             Files.copy(Checkout.path("scripts/" + name), scripts.resolve(name));
         }
-        Files.copy(Checkout.path("scripts/lib.sh"), scripts.resolve("real-lib.sh"));
+        ScriptLibrary.copyTo(root);
+        Files.move(scripts.resolve("lib.sh"), scripts.resolve("real-lib.sh"));
         Files.writeString(scripts.resolve("lib.sh"), LIBRARY);
         Map<String, String> variables = Map.of(
                 "install-test-tools",

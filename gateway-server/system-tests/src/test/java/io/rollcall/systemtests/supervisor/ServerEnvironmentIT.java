@@ -27,7 +27,7 @@ class ServerEnvironmentIT {
 
     @Test
     void theServer_receivesTheHostsEnvironment_whichDoesNotAffectTheSupervisor() throws Exception {
-        for (String script : List.of("bin/rollcall", "lib/launcher.sh")) {
+        for (String script : List.of("bin/rollcall", "lib/launcher.sh", "lib/class-archives.sh")) {
             Pattern.compile("\\b([a-z_]+)=")
                     .matcher(Files.readString(StockServer.installation().resolve(script)))
                     .results()
