@@ -17,7 +17,8 @@
     @endif
     <form class="form" method="post" action="/account">
         @template.part.form(csrf = model.csrf())
-        <input class="sr" name="username" value="${model.user()}" autocomplete="username" tabindex="-1" aria-hidden="true" readonly>
+        <input class="sr" name="username" value="${model.user()}" autocomplete="username" tabindex="-1"
+            aria-hidden="true" readonly>
         <label for="password">Current password</label>
         <input id="password" name="password" type="password" autocomplete="current-password" maxlength="200" required>
         @template.part.newpassword()
@@ -29,7 +30,8 @@
 @if(!model.credentials().isEmpty())
 <details class="card narrow">
     <summary>Credentials that you created</summary>
-    <p class="small">They keep working when you change your password or sign out. If somebody else has used your account, revoke those that you do not recognize.</p>
+    <p class="small">They keep working when you change your password or sign out.
+        If somebody else has used your account, revoke those that you do not recognize.</p>
     @template.part.credentials(credentials = model.credentials())
 </details>
 @endif

@@ -14,12 +14,17 @@
         <input type="hidden" name="version" value="${form.version()}">
         @for(var field : form.fields())
         <label for="${field.name()}">${field.label()}</label>
-        <input id="${field.name()}" name="${field.name()}" value="${field.value()}" maxlength="300" required autocomplete="off" autocapitalize="none" spellcheck="false" aria-describedby="${field.name()}-hint">
+        <input id="${field.name()}" name="${field.name()}" value="${field.value()}" maxlength="300" required
+            autocomplete="off" autocapitalize="none" spellcheck="false" aria-describedby="${field.name()}-hint">
         <span class="small" id="${field.name()}-hint">${field.hint()}</span>
         @endfor
-        <label for="reason">Reason (saved in the audit log@if(model.concernsNamespace()) and visible to the namespace's users@endif)</label>
+        <label for="reason">Reason (saved in the audit log@if(model.concernsNamespace()) and visible to the namespace's
+            users@endif)</label>
         <input id="reason" name="reason" value="${model.reason()}" maxlength="200" required autocomplete="off">
-        @if(!form.confirmation().isEmpty())<label class="confirm"><input type="checkbox" name="confirmed" value="yes" required> ${form.confirmation()}</label>@endif
+        @if(!form.confirmation().isEmpty())
+            <label class="confirm"><input type="checkbox" name="confirmed" value="yes"
+                    required> ${form.confirmation()}</label>
+        @endif
         <button class="button primary danger" type="submit">${form.button()}</button>
     </form>
     @endif

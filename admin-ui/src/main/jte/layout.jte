@@ -13,9 +13,6 @@
     <script type="module" src="${layout.assets().path("keys.js")}"></script>
     <script type="module" src="${layout.assets().path("copy.js")}"></script>
     @if(layout.live())
-        <%-- By default, htmx 2 copies the style attribute of a replaced element, which the Content Security Policy forbids. --%>
-        <meta name="htmx-config" content='{"allowEval":false,"attributesToSettle":[],"includeIndicatorStyles":false,"selfRequestsOnly":true,"historyCacheSize":0}'>
-        <script src="${layout.assets().path("htmx.js")}" defer></script>
         <script type="module" src="${layout.assets().path("live.js")}"></script>
         <script type="module" src="${layout.assets().path("filter.js")}"></script>
         <script type="module" src="${layout.assets().path("select.js")}"></script>
@@ -31,26 +28,32 @@
 <body data-reloads-on-back="${layout.isReloadable() && !layout.live() ? "true" : null}">
 <a class="skip" href="#content">Skip to content</a>
 <header class="side">
-    <a class="brand" href="/" aria-label="Rollcall, overview"><svg class="mark" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1l6 3.5v7L8 15l-6-3.5v-7z"/></svg><span>Rollcall</span></a>
+    <a class="brand" href="/" aria-label="Rollcall, overview"><svg class="mark" viewBox="0 0 16 16" aria-hidden="true">
+            <path d="M8 1l6 3.5v7L8 15l-6-3.5v-7z"/></svg><span>Rollcall</span></a>
     ${navigation}
     <p class="version">Gateway ${layout.version()}</p>
 </header>
 <div class="main">
     <div class="bar">
         <form class="search" role="search" action="/search">
-            <label class="sr" for="search">Search for a namespace, or for a machine by its name or address. To open a node, enter namespace/id.</label>
-            <input id="search" name="q" type="search" placeholder="Search for a namespace or machine" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
+            <label class="sr" for="search">Search for a namespace, or for a machine by its name or address.
+                To open a node, enter namespace/id.</label>
+            <input id="search" name="q" type="search" placeholder="Search for a namespace or machine" maxlength="100"
+                autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
             <kbd aria-hidden="true">/</kbd>
         </form>
         @if(layout.live())
-            <div class="pill" id="live" role="region" aria-label="Live updates" data-testid="live"><span class="dot" aria-hidden="true"></span><span id="live-state" role="status">Connecting</span></div>
-            <button class="button" id="pause" type="button" aria-pressed="false" aria-keyshortcuts="p" hidden>Pause</button>
+            <div class="pill" id="live" role="region" aria-label="Live updates" data-testid="live">
+                <span class="dot" aria-hidden="true"></span><span id="live-state" role="status">Connecting</span></div>
+            <button class="button" id="pause" type="button" aria-pressed="false" aria-keyshortcuts="p"
+                hidden>Pause</button>
         @endif
         <div class="menus" role="region" aria-label="API and account">
         @if(api != null)
         <details class="menu" id="api" name="menu">
             <summary class="button">API</summary>
-            <div class="card">${api}@if(revision != null)<div class="small revision">This page shows revision ${revision}.</div>@endif</div>
+            <div class="card">${api}@if(revision != null)
+                <div class="small revision">This page shows revision ${revision}.</div>@endif</div>
         </details>
         @endif
         <details class="menu" id="menu" name="menu">
@@ -68,7 +71,8 @@
         </div>
         ${banner}
     </div>
-    <main id="content" tabindex="-1" data-page="${layout.active()}" data-events="${layout.events()}" data-interval-ms="${layout.eventInterval().toMillis()}">
+    <main id="content" tabindex="-1" data-page="${layout.active()}" data-events="${layout.events()}"
+        data-interval-ms="${layout.eventInterval().toMillis()}">
         ${content}
     </main>
 </div>

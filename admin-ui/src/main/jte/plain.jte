@@ -11,7 +11,8 @@
 </head>
 <body class="plain">
 <main>
-    <p class="brand"><svg class="mark" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1l6 3.5v7L8 15l-6-3.5v-7z"/></svg>Rollcall</p>
+    <p class="brand"><svg class="mark" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1l6 3.5v7L8 15l-6-3.5v-7z"/>
+        </svg>Rollcall</p>
     ${banner}
     ${content}
 </main>

@@ -8,21 +8,30 @@
 <div class="page">
 <div class="heading">
     <h1>Team ${team.name()}</h1>
-    @if(model.roles().isPresent() && !isFull)<a class="button primary" id="create-namespace" href="/create-namespace?team=${team.name()}">Create namespace</a>@endif
+    @if(model.roles().isPresent() && !isFull)
+        <a class="button primary" id="create-namespace"
+            href="/create-namespace?team=${team.name()}">Create namespace</a>
+    @endif
 </div>
 @if(!model.form().refusal().isEmpty())<p class="refusal" role="alert">${model.form().refusal()}</p>@endif
 <div>
-<p class="beside" data-testid="usage">The team has ${model.namespaces()} of ${Formats.count(team.maxNamespaces(), "namespace", "namespaces")}.@if(isFull) To create another, delete one, or ask the gateway's administrator to raise the maximum.@endif</p>
+<p class="beside" data-testid="usage">The team has ${model.namespaces()} of
+    ${Formats.count(team.maxNamespaces(), "namespace", "namespaces")}.@if(isFull) To create another, delete one, or ask
+    the gateway's administrator to raise the maximum.@endif</p>
 @if(model.mayManage())
 <details class="opener" id="settings" open="${!model.form().refusal().isEmpty()}">
     <summary class="button">Change settings</summary>
     <form class="form" method="post" action="/teams/${team.name()}">
         @template.part.form(csrf = model.form().csrf())
         <input type="hidden" name="shown_values" value="${model.shown()}">
-        @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = model.form().maximum(), hint = "A team that already has more namespaces keeps them.", isRequired = true)
+        @template.part.field(name = "max_namespaces", label = "Maximum namespaces", value = model.form().maximum(),
+                hint = "A team that already has more namespaces keeps them.", isRequired = true)
         <button class="button primary" type="submit">Save settings</button>
-        <p class="small">A team can be deleted when it has no namespaces, and <code>oidc-roles</code> does not name it.</p>
-        @if(model.namespaces() == 0)<p><a class="button" id="delete" href="/teams/${team.name()}/delete">Delete team…</a></p>@endif
+        <p class="small">A team can be deleted when it has no namespaces, and <code>oidc-roles</code> does not name it.
+        </p>
+        @if(model.namespaces() == 0)
+            <p><a class="button" id="delete" href="/teams/${team.name()}/delete">Delete team…</a></p>
+        @endif
     </form>
 </details>
 @endif
@@ -36,19 +45,24 @@
         <a class="button copy" id="add-person" href="/accounts?team=${team.name()}">Add a person</a>
         @endif
     </div>
-    <p class="muted">People get their roles from @if(model.mayManage())<a href="/accounts">their accounts</a>@else the gateway's administrator@endif or from their OIDC groups. Roles in all namespaces apply too, and are not listed.</p>
+    <p class="muted">People get their roles from @if(model.mayManage())<a href="/accounts">their accounts</a>@else
+        the gateway's administrator@endif or from their OIDC groups.
+        Roles in all namespaces apply too, and are not listed.</p>
     @if(model.roles().get().isEmpty())
     <p>Nobody has a role in this team.</p>
     @else
     <table class="table stack">
-        <thead><tr><th scope="col">Name</th><th scope="col">Kind</th><th scope="col">Role</th><th scope="col">Scope</th></tr></thead>
+        <thead><tr><th scope="col">Name</th><th scope="col">Kind</th><th scope="col">Role</th><th scope="col">Scope</th>
+            </tr></thead>
         <tbody>
         @for(var holder : model.roles().get())
             <tr>
                 <th scope="row" class="wrap">${holder.name()}</th>
-                <td data-label="Kind">${Map.of("account", "account", "api_token", "API token", "oidc_group", "OIDC group").get(holder.kind())}</td>
+                <td data-label="Kind">${Map.of("account", "account", "api_token", "API token", "oidc_group",
+                            "OIDC group").get(holder.kind())}</td>
                 <td data-label="Role">${holder.role()}</td>
-                <td data-label="Scope" class="wrap">${holder.namespace() == null ? "whole team" : holder.namespace()}</td>
+                <td data-label="Scope" class="wrap">${holder.namespace() == null ? "whole team" : holder.namespace()}
+                </td>
             </tr>
         @endfor
         </tbody>
@@ -60,7 +74,8 @@
 <section class="card" aria-labelledby="h-creations" data-testid="creations">
     <h2 id="h-creations">Latest creations</h2>
     <table class="table stack">
-        <thead><tr><th scope="col">Name</th><th scope="col">Kind</th><th scope="col">Created by</th><th scope="col">Time</th></tr></thead>
+        <thead><tr><th scope="col">Name</th><th scope="col">Kind</th><th scope="col">Created by</th>
+                <th scope="col">Time</th></tr></thead>
         <tbody>
         @for(var creation : model.creations())
             <tr>
@@ -79,7 +94,9 @@
     <h2 id="h-deletions">Latest deletions</h2>
     <form class="filter" action="/teams/${team.name()}#h-deletions">
         <label class="sr" for="deleted">Name of a deleted namespace</label>
-        <input id="deleted" name="deleted" type="search" value="${model.deleted()}" placeholder="Name of a deleted namespace" maxlength="63" autocomplete="off" autocapitalize="none" spellcheck="false">
+        <input id="deleted" name="deleted" type="search" value="${model.deleted()}"
+            placeholder="Name of a deleted namespace" maxlength="63" autocomplete="off" autocapitalize="none"
+            spellcheck="false">
         <button class="button" type="submit">Find</button>
     </form>
     @if(model.deletions().isEmpty())
@@ -91,7 +108,10 @@
         @for(var deletion : model.deletions())
             <tr>
                 <th scope="row" class="wrap">${deletion.namespace()}</th>
-                <td data-label="Deleted by" class="wrap">${Creator.label(deletion.by(), deletion.displayName())}@if(deletion.tokenCreator() != null), a token created by ${deletion.tokenCreator()}@endif</td>
+                !{String by = Creator.label(deletion.by(), deletion.displayName());}
+                !{String creator = deletion.tokenCreator() == null ? ""
+                        : ", a token created by " + deletion.tokenCreator();}
+                <td data-label="Deleted by" class="wrap">${by}${creator}</td>
                 <td data-label="Time" class="num">${Formats.timestamp(deletion.at())}</td>
             </tr>
         @endfor

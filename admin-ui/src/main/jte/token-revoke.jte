@@ -5,9 +5,12 @@
 !{var outcome = model.outcome();}
 <div class="page">
 <section class="card narrow action">
-    <h1 class="wrap">@if(model.isDone())Revoked the API token ${token.qualifiedName()}@else Revoke the API token ${token.qualifiedName()}?@endif</h1>
+    <h1 class="wrap">@if(model.isDone())Revoked the API token ${token.qualifiedName()}@else Revoke the API token
+        ${token.qualifiedName()}?@endif</h1>
     @if(!model.isDone())<p>${ActionWarnings.OF_REVOKING_AN_API_TOKEN}</p>@endif
-    @if(!model.isDone() && outcome.signedOutUser() != null)<p class="wrap">${ActionWarnings.ofSigningOut(outcome.signedOutUser())}</p>@endif
+    @if(!model.isDone() && outcome.signedOutUser() != null)
+        <p class="wrap">${ActionWarnings.ofSigningOut(outcome.signedOutUser())}</p>
+    @endif
     @if(!outcome.revoked().isEmpty())
     <div data-testid="revoked">
         <h2>@if(model.isDone())Revoked with it@else Will be revoked with it@endif</h2>
@@ -27,7 +30,10 @@
         @template.part.form(csrf = model.csrf())
         <input type="hidden" name="owner" value="${token.owner().name()}">
         <input type="hidden" name="version" value="${token.id()}">
-        @if(!outcome.revoked().isEmpty())<label class="confirm"><input type="checkbox" name="keep_credentials" value="yes"> Keep its join tokens, operators and readers, because the token has not leaked</label>@endif
+        @if(!outcome.revoked().isEmpty())
+            <label class="confirm"><input type="checkbox" name="keep_credentials"
+                    value="yes"> Keep its join tokens, operators and readers, because the token has not leaked</label>
+        @endif
         <button class="button primary danger" type="submit">Revoke token</button>
     </form>
     @endif

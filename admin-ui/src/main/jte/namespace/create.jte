@@ -8,10 +8,12 @@
     @if(!model.obstacle().isEmpty())
     <p data-testid="obstacle">${model.obstacle()}</p>
     @else
-    <p class="muted">A namespace holds the nodes of one cluster. The gateway creates a CA for it, and issues and renews the nodes' credentials.</p>
+    <p class="muted">A namespace holds the nodes of one cluster. The gateway creates a CA for it, and issues and renews
+        the nodes' credentials.</p>
     <form class="form" method="post">
         @template.part.form(csrf = model.csrf())
-        @template.part.field(name = "name", label = "Name", value = model.name(), hint = model.nameHint(), isRequired = true)
+        @template.part.field(name = "name", label = "Name", value = model.name(), hint = model.nameHint(),
+                isRequired = true)
         @template.namespace.initial(form = form)
         <button class="button primary" type="submit">Create namespace</button>
     </form>

@@ -6,16 +6,16 @@
 !{var filter = query.filter();}
 <form class="filter" method="get" data-filter>
     <input type="search" id="filter-text" name="text" value="${filter.text()}" maxlength="200"
-           placeholder="Name, ID, address, zone=north" hx-preserve="true"
+           placeholder="Name, ID, address, zone=north" data-preserve
            aria-label="Search by name, ID, address, join token, capabilities or metadata">
-    <select id="filter-state" name="state" aria-label="State" hx-preserve="true">
+    <select id="filter-state" name="state" aria-label="State" data-preserve>
         <option value="">All states</option>
         @for(var state : model.states())
         <option value="${state.label()}" selected="${filter.state().orElse(null) == state}">${state.label()}</option>
         @endfor
     </select>
     <input class="capability" type="search" id="filter-capability" name="capability" value="${filter.capability()}"
-           maxlength="200" placeholder="Capability" aria-label="Capability (exact match)" hx-preserve="true">
+           maxlength="200" placeholder="Capability" aria-label="Capability (exact match)" data-preserve>
     @if(query.order() != NodeOrder.STATE)
     <input type="hidden" name="order" value="${Parameters.enumValue(query.order())}">
     @endif

@@ -9,10 +9,15 @@
         <h2 id="h-claims">Differing leader reports</h2>
         <ul class="event-list">
             @for(var row : differing.rows())
-            <li>@template.part.ago(time = row.claim().at(), now = model.now()) <span><a href="/namespaces/${summary.name()}/nodes/${row.node()}">node ${row.node()}</a> reported @template.part.claim(claim = row.claim())</span></li>
+            <li>@template.part.ago(time = row.claim().at(), now = model.now())
+                <span><a href="/namespaces/${summary.name()}/nodes/${row.node()}">node ${row.node()}</a>
+                    reported @template.part.claim(claim = row.claim())</span></li>
             @endfor
         </ul>
-        @if(differing.more() > 0)<p class="small">Showing ${differing.rows().size()} of ${Formats.number(differing.rows().size() + differing.more())} nodes.</p>@endif
+        @if(differing.more() > 0)
+            <p class="small">Showing ${differing.rows().size()} of
+                ${Formats.number(differing.rows().size() + differing.more())} nodes.</p>
+        @endif
     </section>
     @endif
     <section class="card" aria-labelledby="h-changes" data-testid="changes">
@@ -21,7 +26,9 @@
         <p class="small"><a href="/namespaces/${summary.name()}/events">View all events</a></p>
     </section>
     <details class="card" id="quotas" open="${model.nearlyFullQuotas() > 0}" data-testid="quotas">
-        <summary id="quotas-summary"><h2>Quotas</h2>@if(model.nearlyFullQuotas() > 0)<span class="sign warning">${model.nearlyFullQuotas()} nearly full</span>@else<span class="muted">within limits</span>@endif</summary>
+        <summary id="quotas-summary"><h2>Quotas</h2>
+            @if(model.nearlyFullQuotas() > 0)<span class="sign warning">${model.nearlyFullQuotas()} nearly
+                full</span>@else<span class="muted">within limits</span>@endif</summary>
         @template.part.quotas(quotas = model.quotas())
         <p class="small"><a href="/namespaces/${summary.name()}/settings">View all quotas</a></p>
     </details>

@@ -5,7 +5,9 @@
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-unserved" data-testid="unserved">
     <h2 id="h-unserved">Not served</h2>
-    <p class="small">These namespaces still have data. @if(model.hasDamage())If it is damaged, keep the nodes running, and follow the advice on the <a href="/">overview</a>. @endif A name cannot be used for a new namespace until its data is deleted.</p>
+    <p class="small">These namespaces still have data. @if(model.hasDamage())If it is damaged,
+        keep the nodes running, and follow the advice on the <a href="/">overview</a>.
+        @endif A name cannot be used for a new namespace until its data is deleted.</p>
     <table class="table stack">
         <thead><tr>
             <th scope="col">Name</th>
@@ -18,8 +20,17 @@
             <tr>
                 <th scope="row">${namespace.name().value()}</th>
                 <td data-label="State">${UnservedModel.label(namespace.cause())}</td>
-                <td data-label="Stored nodes" class="right num">@if(namespace.cause() == Cause.DAMAGED)<span class="muted">unknown</span>@else${Formats.number(namespace.nodes())}@endif</td>
-                <td class="right">@if(model.canDelete() && namespace.cause() != Cause.DELETING)<a id="delete-${namespace.name().value()}" href="/namespaces/${namespace.name().value()}/delete">Delete<span class="sr"> ${namespace.name().value()}</span></a>@endif</td>
+                <td data-label="Stored nodes" class="right num">
+                    @if(namespace.cause() == Cause.DAMAGED)<span class="muted">unknown</span>
+                    @else${Formats.number(namespace.nodes())}@endif
+                </td>
+                <td class="right">
+                    @if(model.canDelete() && namespace.cause() != Cause.DELETING)
+                        !{String name = namespace.name().value();}
+                        <a id="delete-${name}" href="/namespaces/${name}/delete">Delete<span class="sr">
+                                ${name}</span></a>
+                    @endif
+                </td>
             </tr>
         @endfor
         </tbody>

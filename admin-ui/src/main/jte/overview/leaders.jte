@@ -5,13 +5,17 @@
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-leaders" data-testid="leaders">
     <div class="leaders-head">
-        <h2 id="h-leaders">Leader history, last ${model.axis().length().toMinutes() == 60 ? "hour" : Durations.describe(model.axis().length())}</h2>
-        <p class="small num">Each bar is one leader and its @template.part.word(word = "term", id = "term", content = @`term`), from ${Formats.timeOfDay(model.axis().start())} to ${Formats.timeOfDay(model.axis().end())} UTC</p>
+        <h2 id="h-leaders">Leader history, last
+            ${model.axis().length().toMinutes() == 60 ? "hour" : Durations.describe(model.axis().length())}</h2>
+        <p class="small num">Each bar is one leader and its
+            @template.part.word(word = "term", id = "term", content = @`term`), from
+            ${Formats.timeOfDay(model.axis().start())} to ${Formats.timeOfDay(model.axis().end())} UTC</p>
     </div>
     @template.part.hatching()
     <dl class="leaders">
     @for(var row : model.rows())
-        <dt><a class="clip" href="/namespaces/${row.namespace()}" id="leaders-${row.namespace()}" title="${row.namespace()}">${row.namespace()}</a></dt>
+        <dt><a class="clip" href="/namespaces/${row.namespace()}" id="leaders-${row.namespace()}"
+                title="${row.namespace()}">${row.namespace()}</a></dt>
         <dd><svg class="bands" role="img" aria-label="${row.description()}">
         @for(var band : row.bands())
             @template.part.band(band = band)

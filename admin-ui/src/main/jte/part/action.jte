@@ -7,6 +7,7 @@
 @if(isAllowed)
     <a class="button" href="${href}">${name}</a>
 @else
-    <button class="button" type="button" disabled>${name}</button> <span class="muted">Requires the ${role} role in ${namespace}</span>
+    <button class="button" type="button" disabled>${name}</button>
+    <span class="muted">Requires the ${role} role in ${namespace}</span>
 @endif
 </p>

@@ -7,7 +7,8 @@
 <p><strong>curl</strong> <span class="muted">with an API token in <code>$TOKEN</code></span></p>
 @template.part.command(text = ShellCommand.curl(api.path(), gateway))
 @if(!gateway.console().hasOwnCertificate())
-<p class="small muted">If curl does not trust the certificate, add <code>--cacert</code> with the file of the CA that issued it.</p>
+<p class="small muted">If curl does not trust the certificate, add <code>--cacert</code>
+    with the file of the CA that issued it.</p>
 @endif
 @if(!api.command().isEmpty())
 <p><strong>Command line</strong></p>

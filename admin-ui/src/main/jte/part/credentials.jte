@@ -7,7 +7,9 @@
 <ul class="credentials" data-testid="credentials">
     @for(var credential : credentials)
         <li>
-            @if(offersRevocation)<a href="${credential.revokePath()}" target="_blank">${credential.name()}</a>@else${credential.name()}@endif <span class="muted">${credential.access()}; created by ${credential.createdBy()}</span>
+            @if(offersRevocation)<a href="${credential.revokePath()}"
+                target="_blank">${credential.name()}</a>@else${credential.name()}@endif
+            <span class="muted">${credential.access()}; created by ${credential.createdBy()}</span>
             @if(offersRevocation && credential.command() != null)<br><code>${credential.command()}</code>@endif
         </li>
     @endfor

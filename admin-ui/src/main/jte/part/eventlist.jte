@@ -12,7 +12,11 @@
 <ul class="event-list">
     @for(var row : rows)
     !{var event = row.newest();}
-    <li data-severity="${event.severity().map(Parameters::enumValue).orElse(null)}">@template.part.ago(time = event.time(), now = now) @if(event.severity().isPresent())@template.part.severity(severity = event.severity().get()) @endif<a id="event-${event.id().toString()}" href="${event.path()}">${event.summary()}</a>@template.part.repeats(row = row)</li>
+    <li data-severity="${event.severity().map(Parameters::enumValue).orElse(null)}">
+        @template.part.ago(time = event.time(), now = now)
+        @if(event.severity().isPresent())@template.part.severity(severity = event.severity().get())
+        @endif<a id="event-${event.id().toString()}"
+            href="${event.path()}">${event.summary()}</a>@template.part.repeats(row = row)</li>
     @endfor
 </ul>
 @endfor

@@ -1,4 +1,7 @@
 @import io.rollcall.server.admin.web.Formats
 @import io.rollcall.server.registry.health.ClusterHealth
 @param ClusterHealth cluster
-<span class="cluster" data-testid="health"><span class="health ${cluster.health().label()}-cluster">${cluster.health().label()}</span>@if(cluster.expected() > 0) <span class="num nowrap">${Formats.number(cluster.ready())} of ${Formats.number(cluster.expected())} ready</span>@endif</span>
+!{String health = cluster.health().label();}
+!{String ready = Formats.number(cluster.ready()) + " of " + Formats.number(cluster.expected()) + " ready";}
+<span class="cluster" data-testid="health"><span class="health ${health}-cluster">${health}</span>@if(
+    cluster.expected() > 0) <span class="num nowrap">${ready}</span>@endif</span>

@@ -12,10 +12,14 @@
 </select>
 <fieldset class="scopes">
     <legend>Applies in<span class="sr">${number}</span></legend>
-    <input type="search" aria-label="Filter the teams and namespaces${number}" placeholder="Filter" autocomplete="off" autocapitalize="none" spellcheck="false" hidden>
+    <input type="search" aria-label="Filter the teams and namespaces${number}" placeholder="Filter" autocomplete="off"
+        autocapitalize="none" spellcheck="false" hidden>
     <div>
-        <label><input type="checkbox" id="scope${suffix}" name="scope${suffix}" value="${AccessFields.ALL}" checked="${row.isEverywhere()}"> All namespaces, including future ones</label>
-        @template.part.scopes(field = "teams" + suffix, prefix = "Team ", selected = row.teams(), existing = choices.teams(), kind = "team", incarnations = choices.incarnations())
-        @template.part.scopes(field = "namespaces" + suffix, prefix = "", selected = row.namespaces(), existing = choices.namespaces(), kind = "namespace", incarnations = choices.incarnations())
+        <label><input type="checkbox" id="scope${suffix}" name="scope${suffix}" value="${AccessFields.ALL}"
+                checked="${row.isEverywhere()}"> All namespaces, including future ones</label>
+        @template.part.scopes(field = "teams" + suffix, prefix = "Team ", selected = row.teams(),
+                existing = choices.teams(), kind = "team", incarnations = choices.incarnations())
+        @template.part.scopes(field = "namespaces" + suffix, prefix = "", selected = row.namespaces(),
+                existing = choices.namespaces(), kind = "namespace", incarnations = choices.incarnations())
     </div>
 </fieldset>

@@ -9,6 +9,17 @@
 @param Map<String, String> incarnations
 !{var selectedNames = Set.copyOf(selected);}
 !{var existingNames = Set.copyOf(existing);}
-<%-- A role may name a namespace that does not exist yet. Without a checkbox, saving the form would remove that role. --%>
-@for(var name : selected)<label><input type="checkbox" data-shown="${incarnations.get(kind + "/" + name)}" name="${field}" value="${name}" checked> ${prefix}${name}@if(!existingNames.contains(name)) <span class="tag">does not exist yet</span>@endif</label>@endfor
-@for(var name : existing)@if(!selectedNames.contains(name))<label><input type="checkbox" data-shown="${incarnations.get(kind + "/" + name)}" name="${field}" value="${name}"> ${prefix}${name}</label>@endif@endfor
+<%-- A role may name a namespace that does not exist yet. Without a checkbox, saving the form would remove that
+     role. --%>
+@for(var name : selected)
+    <label><input type="checkbox" data-shown="${incarnations.get(kind + "/" + name)}"
+            name="${field}" value="${name}" checked> ${prefix}${name}@if(!existingNames.contains(name))
+        <span class="tag">does not exist yet</span>@endif</label>
+@endfor
+@for(var name : existing)
+    @if(!selectedNames.contains(name))
+        <label><input type="checkbox"
+                data-shown="${incarnations.get(kind + "/" + name)}" name="${field}" value="${name}">
+            ${prefix}${name}</label>
+    @endif
+@endfor

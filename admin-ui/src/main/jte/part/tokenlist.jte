@@ -8,7 +8,8 @@
     <p class="muted">No tokens.</p>
 @else
 <table class="table stack tokens">
-    <thead><tr><th scope="col">Name</th><th scope="col">Access</th><th scope="col">Last use</th><th scope="col">Expires</th><th scope="col"><span class="sr">Revoke</span></th></tr></thead>
+    <thead><tr><th scope="col">Name</th><th scope="col">Access</th><th scope="col">Last use</th>
+            <th scope="col">Expires</th><th scope="col"><span class="sr">Revoke</span></th></tr></thead>
     <tbody>
     @for(var listed : tokens)
         !{var token = listed.token();}
@@ -18,14 +19,21 @@
                 @if(!owner.isPerson())
                     <span class="small">${owner.displayName()}, created by ${token.createdBy().label()}</span>
                 @elseif(!owner.name().equals(model.user().user()))
-                    <span class="small">${owner.displayName()}@if(!owner.displayName().equals(owner.name())) (${owner.name()})@endif</span>
+                    <span class="small">${owner.displayName()}@if(!owner.displayName().equals(owner.name()))
+                        (${owner.name()})@endif</span>
                 @endif
             </th>
             <td data-label="Access" class="wrap">${token.access().describe()}</td>
-            <td data-label="Last use">@if(listed.lastUse().isPresent())@template.part.when(time = listed.lastUse().get(), now = model.now())@else<span class="muted">never</span>@endif</td>
-            <td data-label="Expires">@template.part.when(time = token.end(), now = model.now())@if(token.isExpired(model.now())) <span class="tag">expired</span>@elseif(token.expiresSoon(model.now())) <span class="tag">expires soon</span>@endif</td>
+            <td data-label="Last use">
+                @if(listed.lastUse().isPresent())@template.part.when(time = listed.lastUse().get(),
+                        now = model.now())@else<span class="muted">never</span>@endif</td>
+            <td data-label="Expires">
+                @template.part.when(time = token.end(), now = model.now())@if(token.isExpired(model.now()))
+                <span class="tag">expired</span>@elseif(token.expiresSoon(model.now()))
+                <span class="tag">expires soon</span>@endif</td>
             <td>
-                <a class="button" href="${RevokeTokenPage.path(token)}">Revoke<span class="sr"> ${token.qualifiedName()}</span>…</a>
+                <a class="button" href="${RevokeTokenPage.path(token)}">Revoke<span class="sr">
+                        ${token.qualifiedName()}</span>…</a>
             </td>
         </tr>
     @endfor

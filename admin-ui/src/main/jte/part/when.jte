@@ -4,4 +4,5 @@
 @import java.time.Instant
 @param Instant time
 @param Instant now
-<time class="nowrap" datetime="${time.toString()}" title="${Formats.timestamp(time)}">${time.isAfter(now) ? "in " + Durations.describe(Duration.between(now, time).withNanos(0)) : Durations.ago(time, now)}</time>
+<time class="nowrap" datetime="${time.toString()}" title="${Formats.timestamp(time)}">${time.isAfter(now)
+            ? "in " + Durations.describe(Duration.between(now, time).withNanos(0)) : Durations.ago(time, now)}</time>

@@ -135,7 +135,7 @@ public record AuthFilter(
     }
 
     private static boolean isFragment(Context ctx) {
-        return "true".equals(ctx.header("HX-Request"));
+        return "true".equals(ctx.header("Rollcall-Refresh"));
     }
 
     /**
@@ -145,7 +145,7 @@ public record AuthFilter(
     private static void redirectOrRefuse(Context ctx, String page, String message) {
         String target = NextPage.withNext(page, FormOrigin.pageOf(ctx));
         if (isFragment(ctx)) {
-            ctx.status(HttpStatus.UNAUTHORIZED).header("HX-Redirect", target);
+            ctx.status(HttpStatus.UNAUTHORIZED).header("Rollcall-Redirect", target);
         } else if (Problem.isJson(ctx)) {
             Problem.json(ctx, HttpStatus.UNAUTHORIZED, message);
         } else if (!acceptsHtml(ctx)) {

@@ -33,6 +33,17 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
     /** A node's marker on the ring. Its id label is centered at {@code labelX} and {@code labelY}. */
     public record Mark(NodeRow node, boolean isLeader, String x, String y, String labelX, String labelY) {
 
+        public String title() {
+            return "node " + node.identity().name()
+                    + node.name().map(name -> " (" + name + ")").orElse("") + ", " + node.state()
+                    + (isLeader ? ", leader" : "")
+                    + node.registration()
+                            .flatMap(listed -> listed.claim())
+                            .map(claim -> "; reported leader: node " + claim.leaderId()
+                                    + (claim.term() > 0 ? ", term " + claim.term() : ""))
+                            .orElse("");
+        }
+
         /** Returns whether the node's latest leader report differs from the gateway's record. */
         public boolean reportDiffers() {
             return node.registration().flatMap(DifferingClaims::claimOf).isPresent();

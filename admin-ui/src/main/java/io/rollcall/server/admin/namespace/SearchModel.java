@@ -2,6 +2,7 @@ package io.rollcall.server.admin.namespace;
 
 import io.rollcall.server.admin.node.Machines.Machine;
 import io.rollcall.server.admin.node.Machines.Node;
+import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.QueryString;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,13 @@ public record SearchModel(String text, List<String> namespaces, List<Machine> ma
     private static final int PAGE_SIZE = 100;
 
     /** A machine, and those of its nodes that are on the current page. */
-    public record Group(Machine machine, List<Node> nodes) {}
+    public record Group(Machine machine, List<Node> nodes) {
+        public String summary() {
+            return Formats.count(machine.nodes().size(), "node", "nodes") + " in "
+                    + Formats.count(machine.namespaces().size(), "cluster", "clusters")
+                    + (nodes.size() < machine.nodes().size() ? ", " + nodes.size() + " on this page" : "");
+        }
+    }
 
     public SearchModel {
         page = Math.min(page, pages(machines));

@@ -176,4 +176,9 @@ public record NodeModel(
                 "/api/v1/namespaces/" + namespace + "/nodes/" + id,
                 ShellCommand.ofNode("doctor", gateway.address(), namespace, id));
     }
+
+    public String title() {
+        return "Node " + id
+                + row.flatMap(NodeRow::name).map(name -> ": " + name).orElse("");
+    }
 }

@@ -15,8 +15,6 @@ import java.util.Map;
  */
 public final class Assets {
 
-    private static final String HTMX = "/META-INF/resources/webjars/htmx.org/2.0.11/dist/htmx.min.js";
-
     private static final String RESOURCE_DIRECTORY = "/io/rollcall/server/admin/assets/";
 
     /**
@@ -40,6 +38,7 @@ public final class Assets {
             "forms.js",
             "keys.js",
             "live.js",
+            "parts.js",
             "fleet.js",
             "copy.js",
             "filter.js",
@@ -62,7 +61,6 @@ public final class Assets {
             add(script, "text/javascript; charset=utf-8", RESOURCE_DIRECTORY + script);
         }
         add("icon.svg", "image/svg+xml", RESOURCE_DIRECTORY + "icon.svg");
-        add("htmx.js", "text/javascript; charset=utf-8", HTMX);
         version = Digest.of(byName.values().stream().map(Asset::content).toList());
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.web;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The model of the navigation bar.
@@ -35,6 +36,15 @@ public record NavigationModel(List<Entry> entries, String active, int namespaces
         public boolean isActive(String active) {
             return key.equals(active) || (key.equals("namespaces") && active.startsWith("ns:"));
         }
+    }
+
+    /** Returns the figure beside an entry, or null if it has none. */
+    public @Nullable String count(Entry entry) {
+        return switch (entry.key()) {
+            case "overview" -> Formats.count(nodes, "node", "nodes");
+            case "namespaces" -> Formats.number(namespaces);
+            default -> null;
+        };
     }
 
     static NavigationModel of(

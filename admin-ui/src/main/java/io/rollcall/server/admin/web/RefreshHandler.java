@@ -84,7 +84,7 @@ final class RefreshHandler {
 
     /** Returns whether the request is a refresh of an open page rather than a full page load. */
     static boolean isRefresh(Context ctx) {
-        return ctx.method().equals(HandlerType.GET) && "true".equals(ctx.header("HX-Request"));
+        return ctx.method().equals(HandlerType.GET) && "true".equals(ctx.header("Rollcall-Refresh"));
     }
 
     /**

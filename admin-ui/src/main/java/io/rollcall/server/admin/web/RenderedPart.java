@@ -20,15 +20,15 @@ record RenderedPart(String id, String hash, String html) {
 
     /** Returns this section's HTML element, for inclusion in a full page load. */
     Content content() {
-        return output -> output.writeContent(element(""));
+        return output -> output.writeContent(element());
     }
 
     /** Returns the HTML of a refresh response, in which each part replaces the element with the same id. */
     static String replacements(List<RenderedPart> parts) {
-        return parts.stream().map(part -> part.element(" hx-swap-oob=\"true\"")).collect(Collectors.joining());
+        return parts.stream().map(RenderedPart::element).collect(Collectors.joining());
     }
 
-    private String element(String attribute) {
-        return "<div id=\"" + id + "\" data-hash=\"" + hash + "\"" + attribute + ">" + html + "</div>";
+    private String element() {
+        return "<div id=\"" + id + "\" data-hash=\"" + hash + "\">" + html + "</div>";
     }
 }

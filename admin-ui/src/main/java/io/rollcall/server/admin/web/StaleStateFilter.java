@@ -54,7 +54,7 @@ public record StaleStateFilter(Freshness freshness, Pages pages, List<Monitoring
         if (Problem.isJson(ctx)) {
             Problem.json(ctx, status, BEHIND_MESSAGE);
         } else if (RefreshHandler.isRefresh(ctx)) {
-            ctx.header("HX-Refresh", "true"); // The open page reloads, which replaces its old data with the error.
+            ctx.header("Rollcall-Reload", "true"); // The open page reloads, which replaces its old data with the error.
         } else {
             if (ctx.method().equals(HandlerType.GET)) {
                 ctx.header("Refresh", RETRY_SECONDS); // The browser returns to the page once the gateway has recovered.

@@ -1,6 +1,8 @@
 // Keeps a page up to date. The server's event stream only signals that something changed. The page then fetches its own
 // URL, so filters in the URL keep working and the server does all rendering. A page is divided into parts.
 // The request carries the hashes of the parts on screen, and the response contains only the parts that have changed.
+import { replaceParts } from './parts.js';
+
 const content = document.getElementById('content');
 const pill = document.getElementById('live');
 const stateText = document.getElementById('live-state');
@@ -65,20 +67,6 @@ async function interactionEnded() {
   }
 }
 
-// Replaces the changed parts, and gives the focus to the successor of the element that had it. htmx does so only for
-// elements with an ID.
-function swap(html) {
-  const focused = document.activeElement;
-  const part = focused.closest('[data-hash]')?.id;
-  const alike = () =>
-    [...(document.getElementById(part)?.querySelectorAll(focused.localName) ?? [])].filter(
-      (element) => element.getAttribute('href') === focused.getAttribute('href'),
-    );
-  const position = alike().indexOf(focused);
-  htmx.swap(content, html, { swapStyle: 'none' });
-  if (!focused.isConnected && document.activeElement === document.body) alike()[position]?.focus({ preventScroll: true });
-}
-
 // A page may add parameters that keep a choice which the server has made for it, such as the columns of a table.
 function refreshUrl() {
   const url = new URL(location.href);
@@ -100,7 +88,7 @@ async function refresh() {
   const timeout = setTimeout(() => request.abort(), RESPONSE_TIMEOUT_MS);
   try {
     const response = await fetch(refreshUrl(), {
-      headers: { 'HX-Request': 'true', 'Shown-Parts': shownParts() },
+      headers: { 'Rollcall-Refresh': 'true', 'Shown-Parts': shownParts() },
       redirect: 'manual',
       signal: request.signal,
     });
@@ -130,20 +118,21 @@ function apply(response, html) {
   invalidFilter = isFromGateway && status === 400;
   if (invalidFilter) return true;
   if (isFromGateway && response.ok) {
-    swap(html);
+    const refocus = replaceParts(html);
     hasRefreshed = true;
     document.dispatchEvent(new Event('refreshed'));
+    refocus(); // Only now, because the element may be in a <details> that a listener has opened again.
     return true;
   }
   // The gateway returns 404 if the item on this page is gone, and requests a reload if its own data is out of date.
-  const hasErrorPage = headers.has('HX-Refresh') || (isFromGateway && status === 404);
+  const hasErrorPage = headers.has('Rollcall-Reload') || (isFromGateway && status === 404);
   // When the session at a sign-in proxy ends, the proxy returns a redirect or its own page, and the user can sign in
   // again only after a reload. Reload only if a refresh has worked before. With a proxy that blocks all refreshes, the
   // page would otherwise reload forever.
   const needsProxySignIn =
     hasRefreshed && (response.type === 'opaqueredirect' || (!isFromGateway && [200, 401, 403].includes(status)));
-  if (headers.has('HX-Redirect')) {
-    location.href = headers.get('HX-Redirect');
+  if (headers.has('Rollcall-Redirect')) {
+    location.href = headers.get('Rollcall-Redirect');
   } else if ((hasErrorPage || needsProxySignIn) && !content.querySelector('.join-command')) {
     // A page that shows a new join token is not reloaded, because the token is shown only once. Such a page can get a
     // 404 merely because the refresh reached another gateway, which does not know the token yet.
@@ -200,7 +189,7 @@ content.addEventListener('click', (event) => {
   const details = event.target.closest('summary')?.parentElement;
   if (details) isOpenById.set(details.id, !details.open);
 });
-document.body.addEventListener('htmx:oobAfterSwap', () => {
+document.addEventListener('refreshed', () => {
   for (const [id, isOpen] of isOpenById) document.getElementById(id)?.toggleAttribute('open', isOpen);
 });
 document.addEventListener('filtered', () => {

@@ -30,5 +30,5 @@ document.addEventListener('change', ({ target }) => {
   }
   if (target.type === 'checkbox') update();
 });
-document.body.addEventListener('htmx:oobAfterSwap', restore);
+document.addEventListener('refreshed', restore);
 restore();
