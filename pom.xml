@@ -35,15 +35,18 @@
     <tcnative.version>2.0.86.Final</tcnative.version>
     <protobuf.version>4.37.1</protobuf.version>
     <junit.version>6.1.3</junit.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- Jetty 12.1.17 was published without jetty-bom. -->
     <jetty.version>12.1.16</jetty.version>
     <javalin.version>7.3.0</javalin.version>
+    <!-- jte 3.3.0 was published without jte-runtime and its Maven plugin. -->
     <jte.version>3.2.5</jte.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
+    <!-- Ratis 3.3.1 was published without the jar of ratis-metrics-default. -->
     <ratis.version>3.3.0</ratis.version>
     <!-- Playwright 1.66 makes every tab look visible despite noDefaults, so NginxIT cannot test hidden tabs with it. -->
-    <playwright.version>1.65.2</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
@@ -97,7 +100,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -292,15 +295,14 @@
         <version>1.6.10</version>
       </dependency>
       <dependency>
-        <!-- Version 9 needs Jackson 3, which would be a second copy of Jackson in the distribution. -->
         <groupId>net.logstash.logback</groupId>
         <artifactId>logstash-logback-encoder</artifactId>
-        <version>8.1</version>
+        <version>9.0</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.11.2</version>
+        <version>11.0</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
@@ -436,7 +438,7 @@
       <dependency>
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
-        <version>5.0.0</version>
+        <version>6.0.0</version>
       </dependency>
       <dependency>
         <groupId>io.envoyproxy.controlplane</groupId>
@@ -470,11 +472,6 @@
         <artifactId>jte</artifactId>
         <version>${jte.version}</version>
       </dependency>
-      <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>htmx.org</artifactId>
-        <version>2.0.11</version>
-      </dependency>
 
       <dependency>
         <groupId>org.apache.ratis</groupId>
@@ -504,7 +501,7 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-cluster_2.13</artifactId>
-        <version>1.7.1</version>
+        <version>2.1.0</version>
       </dependency>
 
       <!-- The console needs Kotlin and ASM at run time, and so does the test library Lincheck. Pin the versions,
@@ -695,6 +692,15 @@
                 <outputDirectory>${project.build.directory}/lib</outputDirectory>
               </configuration>
             </execution>
+            <execution>
+              <!-- scripts/lint runs analyze-only, which fails if a module imports a library that it does not declare. -->
+              <id>default-cli</id>
+              <configuration>
+                <failOnWarning>true</failOnWarning>
+                <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
         <plugin>
@@ -863,7 +869,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/${build.subdirectory}/(generated|jte).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/${build.subdirectory}/(generated|jte).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:UnnamedVariable:ERROR -Xep:IfChainToSwitch:ERROR -Xep:PatternMatchingInstanceof:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -1,11 +1,8 @@
 package io.rollcall.server.admin;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
-import io.javalin.json.JavalinJackson;
 import io.javalin.router.Endpoint;
-import io.rollcall.admin.ApiJson;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.ClientLimits;
@@ -238,7 +235,6 @@ public final class AdminConsole implements AutoCloseable {
 
         ConsoleCallers callers = new ConsoleCallers(sessions, tokens, endpoints, tenants);
         server = Javalin.create(config -> {
-            config.jsonMapper(new JavalinJackson(ApiJson.mapper(new JsonFactory()), false));
             https.configure(config, MAX_BODY_BYTES, callers, ClientLimits.defaults(), Ticker.systemTicker());
             config.jetty.modifyServer(jetty -> jetty.insertHandler(new MisdirectedGrpcHandler(
                     () -> facades.forRoles(RoleBindings.NONE).gateway().address())));

@@ -2,12 +2,12 @@ package io.rollcall.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.PropertyNamingStrategies;
 
 /**
  * A JSON field of one of this package's records. The gateway checks requests against these fields, and the API's schemas
@@ -48,7 +48,7 @@ public record Field(RecordComponent component, boolean isRequired) {
     }
 
     public String name() {
-        return PropertyNamingStrategies.SnakeCaseStrategy.INSTANCE.translate(component.getName());
+        return PropertyNamingStrategies.SNAKE_CASE.nameForField(null, null, component.getName());
     }
 
     public Optional<Schema> schema() {

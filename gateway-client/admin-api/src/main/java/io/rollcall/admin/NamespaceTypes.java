@@ -2,7 +2,6 @@ package io.rollcall.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.admin.ClusterTypes.Cluster;
 import io.rollcall.admin.ClusterTypes.Issue;
 import java.time.Instant;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Namespaces, with their settings, quotas and CAs. */
 public final class NamespaceTypes {

@@ -1,11 +1,5 @@
 package io.rollcall.yaml;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.file.InputLimit;
 import io.rollcall.text.InputText;
 import io.rollcall.text.Printable;
@@ -32,6 +26,12 @@ import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.scanner.ScannerException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Reads a YAML file into a tree in which each scalar keeps its text, so that a value means the same as on the command
@@ -193,7 +193,7 @@ public final class YamlReader {
             boolean isNull = scalar.isPlain()
                     && !Tag.STR.getValue().equals(scalar.getTag())
                     && NULLS.contains(scalar.getValue());
-            node = isNull ? NullNode.instance : TextNode.valueOf(scalar.getValue());
+            node = isNull ? NullNode.instance : StringNode.valueOf(scalar.getValue());
         } else {
             requirePlainData(((CollectionStartEvent) event).getTag(), at);
             node = event.is(Event.ID.MappingStart) ? mapping(depth) : sequence(depth);
@@ -265,7 +265,7 @@ public final class YamlReader {
 
     private void countAll(JsonNode node, int depth, Mark at) throws YamlException {
         count(depth, at);
-        aliasedChars += node.asText().length()
+        aliasedChars += node.asString("").length()
                 + node.propertyStream()
                         .mapToInt(entry -> entry.getKey().length())
                         .sum();

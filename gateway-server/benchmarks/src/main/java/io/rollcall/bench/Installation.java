@@ -1,7 +1,5 @@
 package io.rollcall.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -33,13 +31,14 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A gateway that {@code rollcall-gateway init} has configured, with default settings and managed namespaces. The
  * benchmark's nodes have IDs that are unique across all of these namespaces.
  */
 final class Installation {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Build build;
     private final Path dir;
@@ -60,7 +59,8 @@ final class Installation {
                 "--dir=" + dir.resolve("gateway"),
                 "--data-dir=" + dir.resolve("data"));
         Files.writeString(adminFile(), Files.readString(adminFile()).replace(":8443", ":" + consolePort));
-        apiToken = JSON.readTree(adminFile().toFile()).path("token").asText();
+        apiToken =
+                JsonMapper.shared().readTree(adminFile().toFile()).path("token").asString("");
         sockets = PemFile.serverTrust("the gateway's CA", dir.resolve("gateway/ca.pem"))
                 .sslContext()
                 .getSocketFactory();
@@ -93,7 +93,7 @@ final class Installation {
                 consolePort,
                 "/api/v1" + path,
                 "Authorization: Bearer " + apiToken + "\r\n",
-                JSON.writeValueAsString(body));
+                JsonMapper.shared().writeValueAsString(body));
     }
 
     void createNamespace(String name) throws IOException {
@@ -104,7 +104,7 @@ final class Installation {
         Map<String, ?> body = Map.of("node_ids", (keys.size() + 1) + "-" + (keys.size() + nodes), "max_uses", nodes);
         return administer("/namespaces/" + namespace + "/join-tokens", body)
                 .path("token")
-                .asText();
+                .asString("");
     }
 
     /**
@@ -120,9 +120,9 @@ final class Installation {
             Path directory = Files.createDirectories(credentials(keys.size()));
             Files.writeString(directory.resolve("key.pem"), PemText.of(key.getPrivate()));
             Files.writeString(
-                    directory.resolve("cert.pem"), reply.path("certificate").asText());
+                    directory.resolve("cert.pem"), reply.path("certificate").asString(""));
             Files.writeString(
-                    directory.resolve("token.jwt"), reply.path("token").asText());
+                    directory.resolve("token.jwt"), reply.path("token").asString(""));
         }
     }
 
@@ -173,7 +173,7 @@ final class Installation {
             if (!response.startsWith("HTTP/1.1 20")) {
                 throw new IOException(path + " failed: " + response);
             }
-            return JSON.readTree(response.substring(response.indexOf("\r\n\r\n")));
+            return JsonMapper.shared().readTree(response.substring(response.indexOf("\r\n\r\n")));
         }
     }
 }

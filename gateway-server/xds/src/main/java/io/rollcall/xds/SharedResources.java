@@ -1,7 +1,6 @@
 package io.rollcall.xds;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import com.google.common.primitives.Longs;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import java.time.Duration;

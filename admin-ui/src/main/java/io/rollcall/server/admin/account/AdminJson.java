@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.account;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.rollcall.issuer.PemText;
 import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.base.config.GatewayConfig;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * The contents of {@code admin.json}, the credentials file of the {@code rollcall} command, apart from the API token.

@@ -1,14 +1,12 @@
 package io.rollcall.server.admin.namespace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.web.AuditedActions;
 import io.rollcall.server.admin.web.FormEdit;
+import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.server.base.config.NamespaceDocument;
@@ -24,6 +22,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The fields with which the console creates or configures a namespace. Each field has the name of its
@@ -46,16 +47,36 @@ public record NamespaceForm(
         String refusal) {
 
     public String value(NamespaceKey<?> key) {
-        return values.path(key.name()).asText();
+        return values.path(key.name()).asString("");
     }
 
     public String value(NamespaceKey<?> key, NamespaceKey.Part part) {
-        return values.path(key.name()).path(part.name()).asText();
+        return values.path(key.name()).path(part.name()).asString("");
     }
 
     /** Returns the value that an empty field stands for, which for the two timeouts may depend on the other one. */
     public String placeholder(NamespaceKey<?> key) {
         return derived.contains(key) ? "automatic" : defaultText(key);
+    }
+
+    /** Returns how much of the quota that the key sets is in use, or an empty string. */
+    public String usage(NamespaceKey<?> key) {
+        return quotas.stream()
+                .filter(quota ->
+                        quota.setting().equals(key.name()) && quota.used().isPresent())
+                .map(quota -> Formats.capitalized(quota.resource()) + ": "
+                        + Formats.amount(quota.used().getAsLong(), quota.isBytes()) + " of "
+                        + Formats.amount(quota.limit(), quota.isBytes()) + ".")
+                .collect(Collectors.joining(" "));
+    }
+
+    public String hint(NamespaceKey<?> key, boolean isNew) {
+        return key.description()
+                + (key.isFixed() ? " It cannot be changed after the namespace is created." : "")
+                + (!isNew && key.equals(NamespaceKey.NODE_TIMEOUT)
+                        ? " A shorter timeout applies to a running node only after the old one has passed."
+                        : "")
+                + " " + defaultHint(key);
     }
 
     /** Explains what an empty field stands for. See {@link NamespaceSettings#withInitialTimeouts}. */
@@ -99,9 +120,9 @@ public record NamespaceForm(
         Map<String, String> fields = new HashMap<>();
         settings.toJson().forEachEntry((key, value) -> {
             if (value.isObject()) {
-                value.forEachEntry((part, text) -> fields.put(key + "." + part, text.asText()));
+                value.forEachEntry((part, text) -> fields.put(key + "." + part, text.asString("")));
             } else {
-                fields.put(key, value.asText());
+                fields.put(key, value.asString(""));
             }
         });
         return fields;

@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.namespace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.rollcall.admin.ClusterTypes;
 import io.rollcall.admin.ClusterTypes.Cluster;
 import io.rollcall.admin.ClusterTypes.History;
@@ -38,6 +36,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Converts a namespace to the API's records. */
 final class NamespaceJson {

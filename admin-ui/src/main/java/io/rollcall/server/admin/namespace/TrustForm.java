@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.namespace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.Context;
 import io.rollcall.server.admin.web.FormEdit;
 import io.rollcall.server.base.config.ConfigException;
@@ -20,6 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The fields for the keys of an {@link ExternalTrust}. A key that names a file in a document has the file's content here,

@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.node;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Exports nodes as CSV (RFC 4180), with capabilities and metadata encoded as JSON.
@@ -25,7 +25,6 @@ import java.util.stream.Stream;
  * written as a JSON escape sequence instead.
  */
 public final class NodeCsv {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FORMULA_PREFIXES = "=+-@\t\r";
 
     /**
@@ -85,6 +84,6 @@ public final class NodeCsv {
     }
 
     private static String json(Object value) {
-        return JSON.valueToTree(value).toString();
+        return JsonMapper.shared().valueToTree(value).toString();
     }
 }

@@ -2,7 +2,6 @@ package io.rollcall.server.admin.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
@@ -27,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 class NodeSelectionTest {
     private static final NodeTableQuery DEFAULT_QUERY =

@@ -1,7 +1,5 @@
 package io.rollcall.cli.connection;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.rollcall.admin.ApiHeaders;
 import io.rollcall.admin.Request;
 import io.rollcall.cli.output.AdminException;
@@ -40,6 +38,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Calls the administration API. Every failure is an {@link AdminException}. Not thread-safe. */
 public final class AdminClient implements AutoCloseable {
@@ -324,7 +325,7 @@ public final class AdminClient implements AutoCloseable {
         JsonNode body;
         try {
             body = Json.parse(response.body());
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             throw notTheApi(status, isChange);
         }
         if (status / 100 == 2 && body.isObject()) {
@@ -333,8 +334,8 @@ public final class AdminClient implements AutoCloseable {
         if (!body.hasNonNull("message")) {
             throw notTheApi(status, isChange);
         }
-        String message = body.path("message").asText();
-        String reason = body.path("error").asText("refused");
+        String message = body.path("message").asString("");
+        String reason = body.path("error").asString("refused");
         throw switch (status) {
             case 400 -> new AdminException(ExitCode.USAGE, reason, message + describeVersions(response));
             case 401 ->

@@ -1,8 +1,5 @@
 package io.rollcall.cli.connection;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.rollcall.cli.output.AdminException;
 import io.rollcall.cli.output.ExitCode;
 import io.rollcall.cli.output.Json;
@@ -30,6 +27,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * The content of {@code admin.json}, which holds the credentials for the administration API.
@@ -75,7 +75,7 @@ public record AdminFile(
                 throw invalid(
                         path,
                         "permission denied; run the command as the file's owner, or pass another file with --admin");
-            } catch (JsonProcessingException e) { // Jackson's message could quote the token.
+            } catch (JacksonException e) { // Jackson's message could quote the token.
                 throw invalid(
                         path,
                         e.getOriginalMessage().startsWith("Invalid UTF-8")
@@ -98,20 +98,20 @@ public record AdminFile(
                         + " 'node list' take --credentials DIR instead of a namespace");
     }
 
-    private static AdminFile parse(Path path, byte[] content) throws IOException {
+    private static AdminFile parse(Path path, byte[] content) {
         JsonNode json = Json.parse(content);
         if (!json.isObject() || !json.properties().stream().allMatch(field -> FIELDS.contains(field.getKey()))) {
             throw invalid(path, "expected a JSON object with only the fields url, ca and token");
         }
-        String token = InputText.unquote(json.path("token").asText(""));
+        String token = InputText.unquote(json.path("token").asString(""));
         if (!TOKEN.matcher(token).matches()) {
             throw invalid(path, "token: missing or malformed (expected: an API token)");
         }
         return new AdminFile(
                 path,
-                origin(path, InputText.trim(json.path("url").asText(""))),
+                origin(path, InputText.trim(json.path("url").asString(""))),
                 authorities(path, json),
-                json.path("ca").textValue(),
+                json.path("ca").stringValue(null),
                 token);
     }
 
@@ -137,7 +137,7 @@ public record AdminFile(
             return List.of();
         }
         try {
-            return Pem.certificates(json.path("ca").asText().getBytes(StandardCharsets.UTF_8));
+            return Pem.certificates(json.path("ca").asString("").getBytes(StandardCharsets.UTF_8));
         } catch (PemException e) {
             throw invalid(
                     path, "ca: " + e.getMessage() + " (expected: the text of a PEM certificate, not a file name)");

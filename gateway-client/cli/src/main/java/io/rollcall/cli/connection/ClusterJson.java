@@ -1,8 +1,6 @@
 package io.rollcall.cli.connection;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.admin.ClusterTypes.Cluster;
 import io.rollcall.admin.ClusterTypes.Issue;
 import io.rollcall.admin.ClusterTypes.Leader;
@@ -24,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the administration API's records of a cluster from the replies of the node port. */
 public final class ClusterJson {

@@ -1,11 +1,12 @@
 package io.rollcall.cli.connection;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.cli.output.AdminException;
 import io.rollcall.cli.output.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An object of the administration API. Commands read its record, but {@code --json} prints the JSON that the gateway has
@@ -26,9 +27,9 @@ public final class Reply<T> {
         if (value == null) {
             try {
                 value = type.isInstance(source) ? type.cast(source) : Json.bind(source, type);
-            } catch (IllegalArgumentException e) {
+            } catch (JacksonException e) {
                 throw AdminException.wrongServer("the response is not a valid " + type.getSimpleName()
-                        + " of the administration API: " + e.getMessage());
+                        + " of the administration API: " + e.getOriginalMessage());
             }
         }
         return value;
@@ -46,10 +47,10 @@ public final class Reply<T> {
 
     /** Returns the items of a list in the response. Throws if the response has no such field. */
     public <I> List<Reply<I>> items(String field, Class<I> itemType) {
-        return ((JsonNode) source)
-                .required(field)
-                .valueStream()
-                .map(item -> new Reply<>(item, itemType))
-                .toList();
+        JsonNode list = ((JsonNode) source).path(field);
+        if (list.isMissingNode()) {
+            throw AdminException.wrongServer("the response of the administration API lacks the field " + field);
+        }
+        return list.valueStream().map(item -> new Reply<>(item, itemType)).toList();
     }
 }

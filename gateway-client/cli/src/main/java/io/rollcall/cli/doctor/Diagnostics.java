@@ -1,6 +1,5 @@
 package io.rollcall.cli.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.cli.connection.ClusterJson;
 import io.rollcall.cli.output.Formats;
 import io.rollcall.cli.output.Json;
@@ -44,6 +43,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Implements the checks that the {@code doctor} command runs against one gateway. The checks follow the steps of a real
@@ -178,17 +179,17 @@ final class Diagnostics implements AutoCloseable {
         try {
             String[] parts = token.split("\\.", -1);
             claims = Json.parse(Base64.getUrlDecoder().decode(parts[1]));
-        } catch (IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException _) {
+        } catch (JacksonException | IllegalArgumentException | ArrayIndexOutOfBoundsException _) {
             return Finding.failure("token", file + " does not contain a JWT (expected: three parts separated by dots)");
         }
-        Instant expiresAt = Instant.ofEpochSecond(claims.path("exp").asLong());
+        Instant expiresAt = Instant.ofEpochSecond(claims.path("exp").asLong(0));
         Duration remaining = Duration.between(Instant.now(), expiresAt);
         if (remaining.plus(MAX_CLOCK_SKEW).isNegative()) {
             return Finding.failure("token", file + " expired at " + expiresAt + "; replace it with a new token");
         }
         return Finding.ok(
                 "token",
-                "subject " + claims.path("sub").asText() + ", valid for another " + Durations.describe(remaining));
+                "subject " + claims.path("sub").asString("") + ", valid for another " + Durations.describe(remaining));
     }
 
     private Finding dns() {

@@ -1,8 +1,5 @@
 package io.rollcall.cli.namespace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.admin.JoinTokenTypes.CreatedJoinToken;
 import io.rollcall.admin.JoinTokenTypes.NewJoinToken;
 import io.rollcall.admin.NamespaceTypes.CaRotation;
@@ -37,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The subcommands of {@code rollcall namespace}. */
 @Command(

@@ -1,10 +1,5 @@
 package io.rollcall.cli.namespace;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.admin.NamespaceTypes.DeclaredNamespace;
 import io.rollcall.admin.NamespaceTypes.NamespaceChange;
 import io.rollcall.file.InputLimit;
@@ -28,6 +23,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
 /**
  * The namespace documents in a YAML file, one section for each name under the key {@code namespaces}. This class
@@ -43,8 +42,8 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     private static final InputLimit FILE_LIMIT = InputLimit.ofMib(4);
 
     private static final YAMLMapper YAML = YAMLMapper.builder()
-            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-            .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES, YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
+            .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
+            .enable(YAMLWriteFeature.MINIMIZE_QUOTES, YAMLWriteFeature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
             .build();
 
     /** @throws IllegalArgumentException if the file is unreadable or malformed */
@@ -105,7 +104,7 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
     static NamespaceChange request(JsonNode section, Function<String, Path> resolve) {
         Map<String, String> files = new TreeMap<>();
         for (String key : FILE_KEYS) {
-            String name = section.path(key).asText("");
+            String name = section.path(key).asString("");
             if (!name.isBlank() && !(key.equals("jwks") && name.contains("://"))) {
                 files.put(
                         name,
@@ -114,7 +113,7 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
         }
         // The gateway stores the certificates of a Kubernetes rule in the rule itself, and 'show' prints them so.
         JsonNode document = section.deepCopy();
-        String podCa = section.at("/kubernetes/jwks-ca").asText("");
+        String podCa = section.at("/kubernetes/jwks-ca").asString("");
         if (!podCa.isBlank()) {
             boolean isInline = podCa.contains("-----BEGIN ");
             byte[] pem = isInline
@@ -128,11 +127,7 @@ record NamespaceFile(Path path, Map<String, JsonNode> sections) {
 
     /** Returns the text of a file that declares one namespace. */
     static String format(JsonNode file) {
-        try {
-            return YAML.writeValueAsString(file).strip();
-        } catch (JacksonException e) {
-            throw new IllegalStateException("a JSON tree can always be written as YAML", e);
-        }
+        return YAML.writeValueAsString(file).strip();
     }
 
     /**

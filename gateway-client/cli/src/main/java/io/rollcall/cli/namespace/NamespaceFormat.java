@@ -1,6 +1,5 @@
 package io.rollcall.cli.namespace;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.admin.NamespaceTypes.Ca;
 import io.rollcall.admin.NamespaceTypes.NamespaceConfiguration;
 import io.rollcall.admin.NamespaceTypes.NamespaceEnrollment;
@@ -11,6 +10,7 @@ import io.rollcall.cli.output.Output;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Prints the administration API's description of a namespace. */
 final class NamespaceFormat {
@@ -34,7 +34,8 @@ final class NamespaceFormat {
         namespace
                 .configuration()
                 .settings()
-                .forEachEntry((key, value) -> rows.add(List.of(key, value.isObject() ? rule(value) : value.asText())));
+                .forEachEntry(
+                        (key, value) -> rows.add(List.of(key, value.isObject() ? rule(value) : value.asString(""))));
         output.table(List.of("namespace", namespace.name()), rows);
     }
 
@@ -68,7 +69,7 @@ final class NamespaceFormat {
     static String rule(JsonNode rule) {
         return rule.propertyStream()
                         .filter(part -> !part.getKey().equals("jwks-ca"))
-                        .map(part -> part.getKey() + "=" + part.getValue().asText())
+                        .map(part -> part.getKey() + "=" + part.getValue().asString(""))
                         .collect(Collectors.joining(","))
                 + (rule.has("jwks-ca") ? " (with a jwks-ca)" : "");
     }

@@ -1,9 +1,5 @@
 package io.rollcall.cli.namespace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.cli.output.Output;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -12,6 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The settings of a namespace, as options of {@code namespace create} and {@code namespace configure}. */
 final class NamespaceOptions {
@@ -60,7 +60,7 @@ final class NamespaceOptions {
         Optional.ofNullable(kubernetes).ifPresent(rule -> all.put("kubernetes", rule));
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         all.forEach((key, value) -> document.set(
-                key, key.equals("kubernetes") && value.contains("=") ? rule(value) : TextNode.valueOf(value)));
+                key, key.equals("kubernetes") && value.contains("=") ? rule(value) : StringNode.valueOf(value)));
         return document;
     }
 

@@ -1,6 +1,5 @@
 package io.rollcall.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.admin.NodeTypes.Node;
 import io.rollcall.admin.NodeTypes.NodeList;
 import io.rollcall.cli.connection.ClusterJson.LeaderState;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A cluster as {@code rollcall node watch} reads it from the administration API. The nodes are read after the status,

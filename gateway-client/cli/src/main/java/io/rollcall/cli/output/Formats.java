@@ -1,6 +1,5 @@
 package io.rollcall.cli.output;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Formats the gateway's responses as JSON objects and as text. */
 public final class Formats {

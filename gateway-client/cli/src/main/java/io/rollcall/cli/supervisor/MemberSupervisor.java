@@ -1,6 +1,5 @@
 package io.rollcall.cli.supervisor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.cli.supervisor.Decision.Action;
 import io.rollcall.cli.supervisor.Observation.Namespace;
 import io.rollcall.cli.supervisor.Observation.Session;
@@ -27,6 +26,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs a server as a member of its namespace's cluster. Each step observes the volume, the gateway and the server, lets

@@ -4,11 +4,6 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.rollcall.cli.supervisor.VolumeState.Mark;
 import io.rollcall.cli.supervisor.VolumeState.Phase;
 import io.rollcall.client.GatewayClient;
@@ -34,6 +29,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A member's directory, which only one supervisor can use at a time. The server has its own subdirectory, so that it
@@ -66,7 +66,7 @@ public final class Volume implements AutoCloseable {
      * Reads and writes the file {@code rollcall-state}. It refuses an unknown or missing field, because ignoring that
      * field could start a server that must stay stopped.
      */
-    private static final JsonMapper JSON = JsonMapper.builder()
+    private static final JsonMapper JSON = JsonMapper.builderWithJackson2Defaults()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
@@ -131,9 +131,9 @@ public final class Volume implements AutoCloseable {
         try {
             VolumeState stored = Files.notExists(stateFile)
                     ? VolumeState.EMPTY
-                    : JSON.readValue(stateFile.toFile(), VolumeState.class);
-            return Optional.ofNullable(stored).orElseThrow(() -> new JsonParseException("expected an object"));
-        } catch (JsonProcessingException e) {
+                    : JSON.readValue(Files.readAllBytes(stateFile), VolumeState.class);
+            return Optional.ofNullable(stored).orElseThrow(() -> new StreamReadException("expected an object"));
+        } catch (JacksonException e) {
             throw SupervisorException.refused(
                     stateFile + " is damaged or from a newer release (" + e.getOriginalMessage()
                             + "). If it is damaged, delete it, and run 'rollcall volume rejoin' while another member is ready");

@@ -1,8 +1,5 @@
 package io.rollcall.cli.xds;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.cli.connection.GatewayOptions;
 import io.rollcall.cli.option.TimeoutOption;
 import io.rollcall.cli.output.ExitCode;
@@ -16,6 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the bootstrap file that gRPC's xDS clients read at startup. */
 @Command(

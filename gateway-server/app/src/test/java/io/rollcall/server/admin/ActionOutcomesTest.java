@@ -2,8 +2,6 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.audit.AuditEvent;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -15,6 +13,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests that the lists of events show each action once, with what came of it. */
 @Tag("e2e")
@@ -61,11 +61,11 @@ class ActionOutcomesTest extends GatewayConsoleTest {
     void aFailedAction_isOneRow_underEveryFilter() throws IOException {
         failToDeleteTheTeam();
         JsonNode records = records("text=delete-team");
-        assertThat(records).map(event -> event.get("kind").asText()).containsExactly("action", "action");
-        assertThat(records).map(event -> event.get("cause").asText()).containsExactly("REFUSED", "");
-        assertThat(records.get(0).get("action_id").asText())
+        assertThat(records).map(event -> event.get("kind").asString()).containsExactly("action", "action");
+        assertThat(records).map(event -> event.get("cause").asString()).containsExactly("REFUSED", "");
+        assertThat(records.get(0).get("action_id").asString())
                 .isNotEmpty()
-                .isEqualTo(records.at("/1/action_id").asText());
+                .isEqualTo(records.at("/1/action_id").asString());
 
         for (String query :
                 List.of("", "kind=action", "kind=refusal", "reason=FAILED", "text=team", "text=still+has")) {
@@ -78,8 +78,8 @@ class ActionOutcomesTest extends GatewayConsoleTest {
                     .doesNotContain("log");
         }
         assertThat(rows("text=deleted+the+team")).isEmpty();
-        assertThat(rows("before=" + records.at("/0/id").asText())).noneMatch(row -> row.contains("delete"));
-        assertThat(setup.admin.get("/events/" + records.at("/1/id").asText()).body())
+        assertThat(rows("before=" + records.at("/0/id").asString())).noneMatch(row -> row.contains("delete"));
+        assertThat(setup.admin.get("/events/" + records.at("/1/id").asString()).body())
                 .contains("failed to delete");
         assertThat(records("text=delete-team&view=outcomes")).hasSize(1);
     }

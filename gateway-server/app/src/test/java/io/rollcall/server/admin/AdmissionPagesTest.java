@@ -3,8 +3,6 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.blocklist.MemberCertificate;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests that administrators can block certificates and that other users can only view the blocks.
@@ -53,8 +53,8 @@ class AdmissionPagesTest extends GatewayConsoleTest {
                 .readTree(admin.get("/api/v1/security").body())
                 .get("blocks");
         assertThat(listed).hasSize(1);
-        assertThat(listed.get(0).get("certificate").get("member").asText()).isEqualTo("alpha/node/2");
-        assertThat(listed.get(0).get("reason").asText()).isEqualTo("stolen");
+        assertThat(listed.get(0).get("certificate").get("member").asString()).isEqualTo("alpha/node/2");
+        assertThat(listed.get(0).get("reason").asString()).isEqualTo("stolen");
 
         assertThat(admin.get(unblock).body()).contains("admin blocked this certificate at ", ": stolen");
         assertThat(act(admin, unblock, "").statusCode()).isEqualTo(422);

@@ -198,7 +198,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 Map.of("csrf", csrf, "namespace", "alpha", "uses", "1", "lifetime", "1h"),
                 "Sec-Fetch-Site",
                 "same-origin",
-                "HX-Request",
+                "Rollcall-Refresh",
                 "true");
 
         assertResponse(created, 200);
@@ -217,9 +217,9 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertThat(fixture.audit.entries()).noneMatch(entry -> entry.contains(secret));
         for (String path : List.of("/connect", "/connect?namespace=alpha&token=" + id, TOKENS)) {
             // The page load replaces the cached rendering, so inspect the cache before and after it.
-            assertThat(admin.get(path, "HX-Request", "true").body()).doesNotContain(secret, csrf);
+            assertThat(admin.get(path, "Rollcall-Refresh", "true").body()).doesNotContain(secret, csrf);
             assertThat(admin.get(path).body()).contains("alpha").doesNotContain(secret);
-            assertThat(admin.get(path, "HX-Request", "true").body())
+            assertThat(admin.get(path, "Rollcall-Refresh", "true").body())
                     .contains("alpha")
                     .doesNotContain(secret, csrf);
         }
@@ -230,7 +230,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         Browser other = fixture.signedIn();
         fixture.awaitAnnounced();
         assertResponse(submit(admin, "/connect", "uses", "a-private-typo"), 422, "value=\"a-private-typo\"");
-        assertThat(other.get("/connect", "HX-Request", "true").body())
+        assertThat(other.get("/connect", "Rollcall-Refresh", "true").body())
                 .contains("Create join token")
                 .doesNotContain("a-private-typo");
     }

@@ -101,10 +101,10 @@ class EventStreamsTest {
                 await().until(() -> receivedHello(stream));
                 for (int id = 2; id <= 20; id++) {
                     int revision = id;
-                    browser.get("/namespaces/alpha", "HX-Request", "true");
+                    browser.get("/namespaces/alpha", "Rollcall-Refresh", "true");
                     fixture.join("alpha", TestNode.node(id));
                     await().until(() -> receivedChange(stream, "alpha", revision));
-                    assertThat(browser.get("/namespaces/alpha", "HX-Request", "true")
+                    assertThat(browser.get("/namespaces/alpha", "Rollcall-Refresh", "true")
                                     .body())
                             .contains("data-node-id=\"" + id + "\"", "data-revision=\"" + revision + "\"");
                 }

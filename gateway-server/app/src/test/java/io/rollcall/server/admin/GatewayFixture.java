@@ -2,7 +2,6 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Lists;
 import com.password4j.Argon2Function;
 import com.password4j.Password;
@@ -69,6 +68,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.platform.commons.support.ReflectionSupport;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs a gateway with the memory store for a test of its console. The test can advance the console's clocks. */
 public final class GatewayFixture implements AutoCloseable {
@@ -174,7 +174,12 @@ public final class GatewayFixture implements AutoCloseable {
         for (List<TestNode> batch : Lists.partition(nodes, 100)) {
             incarnation++;
             batch.stream()
-                    .map(node -> namespace.submit(new RegisterNode(NodeId.of(node.id()), node.details(), new RegisterNode.Intent(incarnation, 0, node.role(), nodesHaveDisks, false), new RegisterNode.Settings(Registrations.UNBOUNDED, BootstrapPolicy.ONCE, leaseTiming), gateway.clock.instant())))
+                    .map(node -> namespace.submit(new RegisterNode(
+                            NodeId.of(node.id()),
+                            node.details(),
+                            new RegisterNode.Intent(incarnation, 0, node.role(), nodesHaveDisks, false),
+                            new RegisterNode.Settings(Registrations.UNBOUNDED, BootstrapPolicy.ONCE, leaseTiming),
+                            gateway.clock.instant())))
                     .toList()
                     .forEach(CompletableFuture::join);
             List<LeaseVerdict> expired = new ArrayList<>();
@@ -243,12 +248,13 @@ public final class GatewayFixture implements AutoCloseable {
                 .until(
                         () -> new ObjectMapper()
                                 .readTree(admin.get("/api/v1/gateways").body()).findParents("state").stream()
-                                        .filter(row -> row.get("state").asText().equals(state))
+                                        .filter(row ->
+                                                row.get("state").asString().equals(state))
                                         .findFirst(),
                         Optional::isPresent)
                 .orElseThrow()
                 .get("id")
-                .asText();
+                .asString();
     }
 
     /** Returns the settings for sign-in through the provider, with {@code roles} as the value of oidc-roles. */
@@ -358,7 +364,7 @@ public final class GatewayFixture implements AutoCloseable {
         return new ObjectMapper()
                 .readTree(signedIn().get("/api/v1/audit?" + query).body())
                 .requiredAt("/events/0/id")
-                .asText();
+                .asString();
     }
 
     /** Waits until the console has announced all earlier changes, and dropped the cached pages that they outdate. */

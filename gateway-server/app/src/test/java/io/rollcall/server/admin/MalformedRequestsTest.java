@@ -79,7 +79,7 @@ class MalformedRequestsTest extends GatewayConsoleTest {
         expect(200, "GET /account", "Cookie: =;;\"; $Version=x; a=\"\\", "");
         expect(401, "POST /signin", "Cookie: __Host-rollcall-device=.", "user=admin");
         expect(200, "GET /account", "Accept-Encoding: ;q=x,,", "");
-        expect(200, "GET /", "HX-Request: true\r\nShown-Parts: a a  a", "");
+        expect(200, "GET /", "Rollcall-Refresh: true\r\nShown-Parts: a a  a", "");
         expect(401, "GET /api/v1/audit", "Authorization: Bearer rollcall_\u00ff", "");
         // The request has a valid session cookie, so a token that is not Rollcall's is taken for a sign-in proxy's.
         expect(200, "GET /api/v1/audit", "Authorization: Bearer \u00ff", "");

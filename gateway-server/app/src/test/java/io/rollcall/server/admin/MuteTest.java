@@ -2,8 +2,6 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests mutes in the console, the API and the metrics. {@code alerts.test.yaml} tests their effect on the alerts. */
 @Tag("e2e")
@@ -46,7 +46,7 @@ class MuteTest extends GatewayConsoleTest {
                 .isEqualTo(303);
 
         JsonNode status = status("alpha");
-        assertThat(status.get("health").asText()).isEqualTo("degraded");
+        assertThat(status.get("health").asString()).isEqualTo("degraded");
         assertThat(status.get("issues")).isNotEmpty();
         assertThat(status.get("revision").asLong()).isEqualTo(revision);
         String until = fixture.gateway.clock.instant().plus(Duration.ofHours(2)).toString();
@@ -90,7 +90,7 @@ class MuteTest extends GatewayConsoleTest {
 
         assertThat(setup.admin.get("/").body()).contains("1 muted").doesNotContain("data-severity");
         assertThat(setup.admin.get("/namespaces?show=muted").body()).contains("ns-ci", ">throwaway<");
-        assertThat(status("ci").get("health").asText()).isEqualTo("down");
+        assertThat(status("ci").get("health").asString()).isEqualTo("down");
     }
 
     @Test

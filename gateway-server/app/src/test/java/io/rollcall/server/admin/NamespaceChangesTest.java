@@ -3,8 +3,6 @@ package io.rollcall.server.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.server.base.config.NamespaceKey;
 import io.rollcall.server.base.config.NamespaceKind;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests how the API and the console change a namespace's record. The file defines alpha, and the tests apply shop. */
 @Tag("e2e")

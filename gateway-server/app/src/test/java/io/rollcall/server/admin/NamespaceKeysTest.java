@@ -5,9 +5,6 @@ import static io.rollcall.server.base.config.NamespaceKind.MANAGED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.devcerts.testing.TestCrls;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.ExternalTrust;
@@ -33,6 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends every {@link NamespaceKey} through every route, as each kind of administrator. A new key needs an entry in
@@ -392,7 +392,7 @@ class NamespaceKeysTest extends GatewayConsoleTest {
 
     private void assertHasSample(String name, NamespaceKey<?> key) throws IOException {
         JsonNode value = sample(key).get(key.name());
-        JsonNode expected = ExternalTrust.FILE_KEYS.contains(key.name()) ? files.get(value.asText()) : value;
+        JsonNode expected = ExternalTrust.FILE_KEYS.contains(key.name()) ? files.get(value.asString()) : value;
         if (key.name().equals("token-claims")) {
             expected = JSON.getNodeFactory().textNode(value.toString());
         }
@@ -446,9 +446,9 @@ class NamespaceKeysTest extends GatewayConsoleTest {
         Map<String, String> fields = new HashMap<>(Map.of("csrf", user.csrf(), "name", name));
         document.forEachEntry((key, value) -> {
             if (value.isObject()) {
-                value.forEachEntry((part, text) -> fields.put(key + "." + part, text.asText()));
+                value.forEachEntry((part, text) -> fields.put(key + "." + part, text.asString()));
             } else {
-                fields.put(key, value.asText());
+                fields.put(key, value.asString());
             }
         });
         return user.browser().post(path, fields);

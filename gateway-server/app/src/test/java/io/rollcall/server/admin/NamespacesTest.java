@@ -2,7 +2,6 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.io.IOException;
@@ -17,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests how the server filters, sorts and paginates the namespace list, and which page a search redirects to. */
 @Tag("e2e")
@@ -65,15 +65,17 @@ class NamespacesTest extends GatewayConsoleTest {
                 .readTree(browser.get("/api/v1/namespaces?show=attention&order=severity")
                         .body())
                 .get("namespaces")
-                .forEach(namespace -> names.add(namespace.get("name").asText()));
+                .forEach(namespace -> names.add(namespace.get("name").asString()));
         assertThat(names).containsExactly("omega", "gamma");
     }
 
     @Test
     void refresh_isCachedPerQuery() {
-        assertThat(browser.get("/namespaces?text=alpha", "HX-Request", "true").body())
+        assertThat(browser.get("/namespaces?text=alpha", "Rollcall-Refresh", "true")
+                        .body())
                 .contains("ns-alpha");
-        assertThat(browser.get("/namespaces?text=beta", "HX-Request", "true").body())
+        assertThat(browser.get("/namespaces?text=beta", "Rollcall-Refresh", "true")
+                        .body())
                 .contains("ns-beta")
                 .doesNotContain("ns-alpha");
     }

@@ -3,13 +3,10 @@ package io.rollcall.server.admin;
 import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.base.config.NodeIdRange;
-import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
@@ -38,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the node list and its actions. The namespace alpha is managed, and the namespace files has an external CA. */
 @Tag("e2e")
@@ -138,7 +136,12 @@ class NodeListTest extends GatewayConsoleTest {
     void h1_aRevocation_retiresAMissingMember_evenIfAnEarlierAttemptWasInterrupted() throws IOException {
         NamespaceRegistry alpha = fixture.gateway.registry.of(new NamespaceName("alpha"));
         for (int id = 2; id <= 3; id++) {
-            alpha.submit(new RegisterNode(NodeId.of(id), TestNode.node(id).details(), new RegisterNode.Intent(7, 1, NodeRole.MEMBER, true, true), Registrations.SETTINGS, Instant.now()))
+            alpha.submit(new RegisterNode(
+                            NodeId.of(id),
+                            TestNode.node(id).details(),
+                            new RegisterNode.Intent(7, 1, NodeRole.MEMBER, true, true),
+                            Registrations.SETTINGS,
+                            Instant.now()))
                     .join();
         }
         assertThat(post("alpha/evict", "2", "3")).startsWith("200");
@@ -280,7 +283,7 @@ class NodeListTest extends GatewayConsoleTest {
                 .toList();
         String json = admin.get("/api/v1/namespaces/alpha/nodes" + (query.isEmpty() ? "?order=state" : query))
                 .body();
-        assertThat(new ObjectMapper().readTree(json).findValuesAsText("identity"))
+        assertThat(new ObjectMapper().readTree(json).findValuesAsString("identity"))
                 .isEqualTo(rows);
         return rows;
     }

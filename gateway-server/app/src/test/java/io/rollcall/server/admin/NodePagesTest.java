@@ -2,8 +2,6 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.cert.PresentedCertificate;
 import io.rollcall.server.base.alarm.Alarm;
@@ -27,6 +25,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests the pages that show nodes, events, security information and connection instructions. Also verifies that the
@@ -74,7 +74,7 @@ class NodePagesTest extends GatewayConsoleTest {
     void aRefreshAmongTenThousandNodes_isSmall() {
         fixture.register("alpha", 7, nodes(10_000));
         HttpResponse<String> refresh =
-                browser.get("/namespaces/alpha", "HX-Request", "true", "Accept-Encoding", "gzip");
+                browser.get("/namespaces/alpha", "Rollcall-Refresh", "true", "Accept-Encoding", "gzip");
         assertThat(refresh.headers().firstValue("Content-Encoding")).hasValue("gzip");
         assertThat(refresh.headers().firstValueAsLong("Content-Length").orElseThrow())
                 .isLessThan(20_000);
@@ -90,10 +90,10 @@ class NodePagesTest extends GatewayConsoleTest {
         continueAsViewerOfAlpha();
         String first = fragment("/namespaces/alpha");
         fixture.gateway.passSeconds(3); // A new rendering shows older heartbeats.
-        assertThat(other.get("/namespaces/alpha", "HX-Request", "true").body())
+        assertThat(other.get("/namespaces/alpha", "Rollcall-Refresh", "true").body())
                 .isEqualTo(first)
                 .doesNotContain("3.0 s ago");
-        assertThat(operator.get("/namespaces/alpha", "HX-Request", "true").body())
+        assertThat(operator.get("/namespaces/alpha", "Rollcall-Refresh", "true").body())
                 .as("a viewer with different access gets a separate rendering")
                 .contains("3.0 s ago");
     }
@@ -128,10 +128,10 @@ class NodePagesTest extends GatewayConsoleTest {
                 .results()
                 .map(part -> part.group(1))
                 .collect(Collectors.joining(" "));
-        String[] partialHeaders = {"HX-Request", "true", "Shown-Parts", shown};
+        String[] partialHeaders = {"Rollcall-Refresh", "true", "Shown-Parts", shown};
         String rest = browser.get("/namespaces/alpha", partialHeaders).body();
         assertThat(rest).startsWith("<div id=\"namespace-nodes\"").isEqualTo(full.substring(full.indexOf(rest)));
-        assertThat(browser.getGzipped("/namespaces/alpha", "HX-Request", "true"))
+        assertThat(browser.getGzipped("/namespaces/alpha", "Rollcall-Refresh", "true"))
                 .isEqualTo(full);
         assertThat(browser.getGzipped("/namespaces/alpha", partialHeaders)).isEqualTo(rest);
     }
@@ -281,7 +281,7 @@ class NodePagesTest extends GatewayConsoleTest {
                         " s ago");
         JsonNode claim = json("/api/v1/namespaces/alpha/nodes/3").get("leader_claim");
         assertThat(claim.get("leader_id").asInt()).isEqualTo(4);
-        assertThat(claim.get("refusal").asText()).isEqualTo(refusal);
+        assertThat(claim.get("refusal").asString()).isEqualTo(refusal);
         assertThat(claim.get("matches_registry").asBoolean()).isFalse();
         assertThat(json("/api/v1/namespaces/alpha/nodes/4").get("leader_claim").isNull())
                 .isTrue();
@@ -329,7 +329,7 @@ class NodePagesTest extends GatewayConsoleTest {
     void incarnations_areUnsigned() throws IOException {
         Registrations.register(fixture.gateway.registry.of(new NamespaceName("alpha")), 1, -7);
         assertThat(browser.get("/namespaces/alpha/nodes/1").body()).contains("<code>18446744073709551609</code>");
-        assertThat(json("/api/v1/namespaces/alpha/nodes/1").get("incarnation").asText())
+        assertThat(json("/api/v1/namespaces/alpha/nodes/1").get("incarnation").asString())
                 .isEqualTo("18446744073709551609");
     }
 
@@ -339,7 +339,7 @@ class NodePagesTest extends GatewayConsoleTest {
 
         assertThat(rows(browser.get("/namespaces/alpha").body())).containsExactly(2, 1, 3);
         assertThat(rows(browser.get("/namespaces/alpha?order=node").body())).containsExactly(1, 2, 3);
-        assertThat(json("/api/v1/namespaces/alpha/nodes").get("nodes").findValuesAsText("identity"))
+        assertThat(json("/api/v1/namespaces/alpha/nodes").get("nodes").findValuesAsString("identity"))
                 .containsExactly("node/1", "node/2", "node/3");
     }
 
@@ -393,7 +393,7 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.callWithExpiredToken("alpha", 17);
         String page = browser.get("/namespaces/alpha/nodes/17").body();
         assertThat(page).contains("so its lease expired", "10.0.0.17:50051", "TOKEN_EXPIRED", "token: expired");
-        assertThat(json("/api/v1/namespaces/alpha/nodes/17").get("state").asText())
+        assertThat(json("/api/v1/namespaces/alpha/nodes/17").get("state").asString())
                 .isEqualTo("failed");
     }
 
@@ -476,7 +476,7 @@ class NodePagesTest extends GatewayConsoleTest {
         return json("/api/v1/namespaces/alpha")
                 .get("issues")
                 .valueStream()
-                .map(issue -> issue.get("cause").asText() + " " + issue.get("nodes") + " " + issue.get("remedy"))
+                .map(issue -> issue.get("cause").asString() + " " + issue.get("nodes") + " " + issue.get("remedy"))
                 .toList();
     }
 
@@ -501,7 +501,7 @@ class NodePagesTest extends GatewayConsoleTest {
 
         assertThat(browser.get("/events").body())
                 .contains("latest checkpoint", "--head " + fixture.gateway.audit.head());
-        assertThat(json("/api/v1/audit").get("audit_head").asText()).isEqualTo(fixture.gateway.audit.head());
+        assertThat(json("/api/v1/audit").get("audit_head").asString()).isEqualTo(fixture.gateway.audit.head());
         assertThat(fixture.signedIn("anna", "operator", "alpha").get("/events").body())
                 .as("the line count would reveal the activity of other tenants")
                 .doesNotContain(fixture.gateway.audit.head(), "verified");
@@ -580,8 +580,8 @@ class NodePagesTest extends GatewayConsoleTest {
         assertThat(states(path)).containsExactly("done", "done", "failed", "waiting", "waiting");
         JsonNode joining = json("/api/v1/namespaces/alpha/nodes/9/joining");
         assertThat(joining.get("connected").asBoolean()).isFalse();
-        assertThat(joining.get("steps").get(2).get("state").asText()).isEqualTo("failed");
-        assertThat(joining.get("steps").get(2).get("refusal").get("reason").asText())
+        assertThat(joining.get("steps").get(2).get("state").asString()).isEqualTo("failed");
+        assertThat(joining.get("steps").get(2).get("refusal").get("reason").asString())
                 .isEqualTo("TOKEN_EXPIRED");
 
         fixture.connect("alpha", 9);
@@ -669,7 +669,7 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     private String fragment(String path) {
-        return browser.get(path, "HX-Request", "true").body();
+        return browser.get(path, "Rollcall-Refresh", "true").body();
     }
 
     private JsonNode json(String path) throws IOException {

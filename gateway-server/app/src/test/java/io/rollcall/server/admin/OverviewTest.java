@@ -3,8 +3,6 @@ package io.rollcall.server.admin;
 import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.base.alarm.Alarm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the content of the overview page, and that an automatic refresh of the page transfers little data. */
 @Tag("e2e")
@@ -140,7 +140,7 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.register("sick", 1, List.of(TestNode.node(1), failed(2)));
 
         assertThat(map().get("groups"))
-                .map(group -> group.get("name").asText())
+                .map(group -> group.get("name").asString())
                 .containsExactly("sick", "large", "calm");
     }
 
@@ -218,10 +218,10 @@ class OverviewTest extends GatewayConsoleTest {
         fixture.gateway.sample(360);
         JsonNode history = new ObjectMapper()
                 .readTree(browser.get("/api/v1/namespaces/alpha/history").body());
-        assertThat(history.get("interval").asText()).isEqualTo("10s");
+        assertThat(history.get("interval").asString()).isEqualTo("10s");
         assertThat(history.get("joined").get(0).asInt()).isEqualTo(12);
         assertThat(history.get("left").size()).isEqualTo(360);
-        assertThat(Instant.parse(history.get("sampled_at").asText())).isBeforeOrEqualTo(Instant.now());
+        assertThat(Instant.parse(history.get("sampled_at").asString())).isBeforeOrEqualTo(Instant.now());
         assertThat(history.get("leaders"))
                 .map(span -> span.get("node_id") + "@" + span.get("term"))
                 .containsSubsequence("1@8", "null@8", "1@9");
@@ -257,7 +257,8 @@ class OverviewTest extends GatewayConsoleTest {
      */
     private String refresh(String page) {
         String shown = HASH.matcher(page).results().map(hash -> hash.group(1)).collect(Collectors.joining(" "));
-        return browser.get("/", "HX-Request", "true", "Shown-Parts", shown).body();
+        return browser.get("/", "Rollcall-Refresh", "true", "Shown-Parts", shown)
+                .body();
     }
 
     private static TestNode failed(int id) {

@@ -3,8 +3,6 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.error.Refusal;
@@ -29,6 +27,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the content and the response headers of the console's pages and JSON API. */
 class PagesTest extends GatewayConsoleTest {
@@ -163,10 +163,10 @@ class PagesTest extends GatewayConsoleTest {
     @Test
     void fragment_omitsThePageLayout() {
         fixture.register("alpha", 1, List.of(TestNode.leader(1)));
-        HttpResponse<String> fragment = browser.get("/namespaces/alpha", "HX-Request", "true");
+        HttpResponse<String> fragment = browser.get("/namespaces/alpha", "Rollcall-Refresh", "true");
 
         assertThat(fragment.body())
-                .contains("data-node-id=\"1\"", "hx-swap-oob=\"true\"")
+                .contains("data-node-id=\"1\"", " data-hash=\"")
                 .doesNotContain("<html", "csrf");
     }
 
@@ -295,24 +295,24 @@ class PagesTest extends GatewayConsoleTest {
 
         JsonNode all = json("/api/v1/namespaces").get("namespaces");
         assertThat(all).hasSize(2);
-        assertThat(all.get(0).get("name").asText()).isEqualTo("alpha");
+        assertThat(all.get(0).get("name").asString()).isEqualTo("alpha");
         assertThat(all.get(0).get("leader").get("node_id").asInt()).isEqualTo(1);
         assertThat(all.get(0).get("nodes").get("suspected").asInt()).isEqualTo(1);
-        assertThat(all.get(0).get("bootstrap").asText()).isEqualTo("confirmed");
+        assertThat(all.get(0).get("bootstrap").asString()).isEqualTo("confirmed");
 
         JsonNode namespace = json("/api/v1/namespaces/alpha");
         assertThat(namespace.get("revision").asLong())
                 .isEqualTo(fixture.state("alpha").revision());
-        assertThat(namespace.at("/settings/heartbeat-interval").asText()).isEqualTo("5s");
-        assertThat(namespace.at("/settings/node-timeout").asText()).isEqualTo("15s");
+        assertThat(namespace.at("/settings/heartbeat-interval").asString()).isEqualTo("5s");
+        assertThat(namespace.at("/settings/node-timeout").asString()).isEqualTo("15s");
 
         JsonNode node = json("/api/v1/namespaces/alpha/nodes").get("nodes").get(1);
         assertThat(node.get("node_id").asInt()).isEqualTo(2);
-        assertThat(node.get("host").asText()).isEqualTo("10.0.0.2");
-        assertThat(node.get("state").asText()).isEqualTo("suspected");
-        assertThat(json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asText())
+        assertThat(node.get("host").asString()).isEqualTo("10.0.0.2");
+        assertThat(node.get("state").asString()).isEqualTo("suspected");
+        assertThat(json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asString())
                 .isEqualTo("12s");
-        assertThat(Instant.parse(node.get("last_seen").asText())).isBefore(Instant.now());
+        assertThat(Instant.parse(node.get("last_seen").asString())).isBefore(Instant.now());
         assertThat(node.has("joined_at")).isTrue();
     }
 

@@ -4,10 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.server.access.limits.GatewayBudget;
 import io.rollcall.server.app.check.RecordTypes;
 import io.rollcall.server.base.config.ExternalTrust;
@@ -46,6 +42,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Pins the format of each kind of record, and tests that a record in any other format is refused. CONTRIBUTING.md
@@ -164,7 +164,7 @@ class RecordFixturesTest {
     private static Set<String> keysAt(String pointer) throws IOException {
         Set<String> keys = new HashSet<>();
         for (Sample sample : jsonSamples()) {
-            JSON.readTree(sample.json()).at(pointer).fieldNames().forEachRemaining(keys::add);
+            JSON.readTree(sample.json()).at(pointer).propertyNames().forEach(keys::add);
         }
         return keys;
     }

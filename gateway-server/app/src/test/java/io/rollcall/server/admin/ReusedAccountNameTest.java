@@ -2,13 +2,13 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests whose credentials the console lists and revokes after an account's name has been used again. */
 @Tag("e2e")
@@ -58,6 +58,6 @@ class ReusedAccountNameTest {
     }
 
     private static String field(String json, String name) throws IOException {
-        return new ObjectMapper().readTree(json).required(name).asText();
+        return new ObjectMapper().readTree(json).required(name).asString();
     }
 }

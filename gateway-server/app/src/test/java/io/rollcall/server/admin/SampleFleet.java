@@ -187,7 +187,12 @@ public final class SampleFleet {
         BootstrapPolicy policy = run == null ? BootstrapPolicy.ONCE : BootstrapPolicy.WHEN_EMPTY;
         submit(
                 name,
-                new RegisterNode(NodeId.of(id), details.inRun(run), new RegisterNode.Intent(++incarnation, 0, role, false, false), new RegisterNode.Settings(Registrations.UNBOUNDED, policy, TIMING), now()));
+                new RegisterNode(
+                        NodeId.of(id),
+                        details.inRun(run),
+                        new RegisterNode.Intent(++incarnation, 0, role, false, false),
+                        new RegisterNode.Settings(Registrations.UNBOUNDED, policy, TIMING),
+                        now()));
     }
 
     private Session session(String name, int id) {

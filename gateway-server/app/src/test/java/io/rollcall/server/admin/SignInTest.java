@@ -134,12 +134,12 @@ class SignInTest extends GatewayConsoleTest {
         fixture.advanceTime(Duration.ofMinutes(29));
         assertThat(browser.get("/").statusCode()).isEqualTo(200);
         fixture.advanceTime(Duration.ofMinutes(29));
-        assertThat(browser.get("/", "HX-Request", "true").statusCode()).isEqualTo(200);
+        assertThat(browser.get("/", "Rollcall-Refresh", "true").statusCode()).isEqualTo(200);
         fixture.advanceTime(Duration.ofMinutes(2));
 
-        HttpResponse<String> fragment = browser.get("/", "HX-Request", "true");
+        HttpResponse<String> fragment = browser.get("/", "Rollcall-Refresh", "true");
         assertThat(fragment.statusCode()).isEqualTo(401);
-        assertThat(fragment.headers().firstValue("HX-Redirect")).hasValue("/signin?next=%2F");
+        assertThat(fragment.headers().firstValue("Rollcall-Redirect")).hasValue("/signin?next=%2F");
         assertThat(browser.get("/").statusCode()).isEqualTo(303);
     }
 

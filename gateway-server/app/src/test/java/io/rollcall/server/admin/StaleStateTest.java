@@ -59,7 +59,7 @@ class StaleStateTest {
                     LiveTimings.defaults().ageRefreshInterval(),
                     () -> stream.lines().contains("event: age"));
 
-            assertThat(browser.get("/", "HX-Request", "true").body()).contains(BANNER);
+            assertThat(browser.get("/", "Rollcall-Refresh", "true").body()).contains(BANNER);
         }
     }
 
@@ -80,7 +80,7 @@ class StaleStateTest {
 
             await().until(stream::isClosed);
         }
-        assertThat(browser.get("/", "HX-Request", "true").headers().firstValue("HX-Refresh"))
+        assertThat(browser.get("/", "Rollcall-Refresh", "true").headers().firstValue("Rollcall-Reload"))
                 .hasValue("true");
         HttpResponse<String> page = browser.get("/");
         assertThat(page.statusCode()).isEqualTo(503);

@@ -2,7 +2,6 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests Prometheus service discovery with the API token of a viewer of the namespace alpha. */
 class TargetsApiTest extends GatewayConsoleTest {

@@ -162,11 +162,11 @@ class TeamPagesTest {
 
         assertThat(wanda.get("/teams/web").body()).contains("team/web#ci, a token created by wanda");
         assertThat(fixture.audit.records())
-                .filteredOn(record -> record.path("caller").asText().equals("console/wanda")
-                        && record.path("event").asText().equals("console-action")
-                        && record.path("method").asText().startsWith("create-"))
+                .filteredOn(record -> record.path("caller").asString().equals("console/wanda")
+                        && record.path("event").asString().equals("console-action")
+                        && record.path("method").asString().startsWith("create-"))
                 .hasSize(5)
-                .allMatch(record -> record.path("chain").asText().startsWith("_team-"));
+                .allMatch(record -> record.path("chain").asString().startsWith("_team-"));
         assertThat(admin.get("/events").body()).contains("web-b");
     }
 }

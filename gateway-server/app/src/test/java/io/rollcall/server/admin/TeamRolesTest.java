@@ -43,7 +43,8 @@ class TeamRolesTest extends GatewayConsoleTest {
             fixture.join("ml-db", TestNode.node(1));
             awaitChange(stream, fixture.state("ml-db").revision());
 
-            assertThat(anna.get("/namespaces", "HX-Request", "true").body()).contains("ml-db");
+            assertThat(anna.get("/namespaces", "Rollcall-Refresh", "true").body())
+                    .contains("ml-db");
             assertThat(anna.get("/namespaces/ml").statusCode()).isEqualTo(404);
             assertThat(fixture.console.mayOperate("anna", "ml-db")).isTrue();
             assertThat(fixture.console.mayOperate("anna", "shop-db")).isFalse();
@@ -54,7 +55,8 @@ class TeamRolesTest extends GatewayConsoleTest {
 
             setup.deleteNamespace("ml-db");
             awaitChange(stream, 0);
-            assertThat(anna.get("/namespaces", "HX-Request", "true").body()).doesNotContain("ml-db");
+            assertThat(anna.get("/namespaces", "Rollcall-Refresh", "true").body())
+                    .doesNotContain("ml-db");
             assertThat(stream.isClosed()).isFalse();
             assertThat(stream.lines()).noneMatch(line -> line.contains("shop") || line.contains("\"ml\""));
         }

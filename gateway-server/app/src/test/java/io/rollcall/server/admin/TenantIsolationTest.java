@@ -113,7 +113,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
                         .replaceAll("\\{event}", events.get(namespace))
                         .replace("-nodes", "-nodes?node={id}")
                         .replaceAll("\\{\\w+}", Integer.toString(NODE));
-                for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
+                for (String[] headers : new String[][] {{"Accept", "text/html"}, {"Rollcall-Refresh", "true"}}) {
                     // Fill the page cache as the global administrator first. The tenant must not be served that cached
                     // page.
                     fetch(globalAdmin, path, headers);
@@ -310,7 +310,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     @Tag("e2e")
     void i1_anotherTenantsChange_doesNotInvalidateCachedPages() throws Exception {
         fixture.awaitAnnounced();
-        String cached = fetch(tenantAdmin, "/", "HX-Request", "true");
+        String cached = fetch(tenantAdmin, "/", "Rollcall-Refresh", "true");
         // A new rendering would show these samples, which are not announced.
         fixture.gateway.sample(5);
         try (Browser.Stream stream = globalAdmin.events("/api/v1/events")) {
@@ -318,9 +318,9 @@ class TenantIsolationTest extends GatewayConsoleTest {
             fixture.join(OTHER, TestNode.node(2));
             awaitChange(stream);
         }
-        assertThat(fetch(tenantAdmin, "/", "HX-Request", "true")).isEqualTo(cached);
+        assertThat(fetch(tenantAdmin, "/", "Rollcall-Refresh", "true")).isEqualTo(cached);
 
         fixture.join("alpha", TestNode.node(2));
-        await().until(() -> fetch(tenantAdmin, "/", "HX-Request", "true").contains("data-testid=\"nodes\">2<"));
+        await().until(() -> fetch(tenantAdmin, "/", "Rollcall-Refresh", "true").contains("data-testid=\"nodes\">2<"));
     }
 }

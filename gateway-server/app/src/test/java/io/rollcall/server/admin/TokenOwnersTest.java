@@ -3,7 +3,6 @@ package io.rollcall.server.admin;
 import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
@@ -19,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests personal tokens and team tokens against a holder who wants more than the token's owner has. */
 class TokenOwnersTest extends GatewayConsoleTest {
@@ -309,7 +309,7 @@ class TokenOwnersTest extends GatewayConsoleTest {
     private String joinToken(String token, String namespace) throws IOException {
         String body = call(token, "POST /namespaces/" + namespace + "/join-tokens", "")
                 .body();
-        return new ObjectMapper().readTree(body).required("id").asText();
+        return new ObjectMapper().readTree(body).required("id").asString();
     }
 
     private String assertWorks(String token) {

@@ -209,7 +209,7 @@ class UnauthenticatedClientsTest {
         String page = rawClient.request("GET", "/signin").body();
         Matcher assetDirectory = Pattern.compile("/assets/\\w+/").matcher(page);
         assertThat(assetDirectory.find()).isTrue();
-        for (String name : List.of("console.css", "theme.js", "live.js", "icon.svg", "htmx.js")) {
+        for (String name : List.of("console.css", "theme.js", "live.js", "icon.svg", "parts.js")) {
             Response asset = rawClient.request("GET", assetDirectory.group() + name);
             assertThat(asset.status()).isEqualTo(200);
             assertThat(asset.body().length()).isBetween(1, MAX_PUBLIC_RESPONSE_BYTES);

@@ -163,7 +163,8 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
     private static BootstrapDecision adopt(Bootstrap current, RegisterNode member) {
         return new BootstrapDecision(
                 Outcome.ADOPT,
-                current.adopted(member.memberOfEpoch(), member.details().run()));
+                current.adopted(
+                        member.intent().memberOfEpoch(), member.details().run()));
     }
 
     private static BootstrapDecision join(Bootstrap bootstrap) {

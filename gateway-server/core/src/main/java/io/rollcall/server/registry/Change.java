@@ -23,8 +23,8 @@ public sealed interface Change {
     /** Returns the node that has changed or was removed, or empty for a change of the namespace's own state. */
     default Optional<NodeId> nodeId() {
         return switch (this) {
-            case NodeChanged(var node, _) -> Optional.of(node.id());
-            case NodeRemoved(_, var node, _) -> Optional.of(node);
+            case NodeChanged(var node, var _) -> Optional.of(node.id());
+            case NodeRemoved(var _, var node, var _) -> Optional.of(node);
             case LeaderChanged _, BootstrapChanged _ -> Optional.empty();
         };
     }

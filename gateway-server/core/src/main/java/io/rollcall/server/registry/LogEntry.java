@@ -17,11 +17,14 @@ public record LogEntry(Change change, long epoch) {
 
     /** Returns the approximate size in memory, in bytes. */
     public int estimatedBytes() {
-        return FIXED_BYTES + switch (change) {
-            case Change.NodeChanged(var node, _) -> node.details().estimatedBytes();
-            case Change.BootstrapChanged(_, var bootstrap) -> Strings.nullToEmpty(bootstrap.listedMembers()).length() + bootstrap.precautions().estimatedBytes();
-            case Change.NodeRemoved _, Change.LeaderChanged _ -> 0;
-        };
+        return FIXED_BYTES
+                + switch (change) {
+                    case Change.NodeChanged(var node, var _) -> node.details().estimatedBytes();
+                    case Change.BootstrapChanged(var _, var bootstrap) ->
+                        Strings.nullToEmpty(bootstrap.listedMembers()).length()
+                                + bootstrap.precautions().estimatedBytes();
+                    case Change.NodeRemoved _, Change.LeaderChanged _ -> 0;
+                };
     }
 
     /**

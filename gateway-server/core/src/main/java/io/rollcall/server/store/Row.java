@@ -1,21 +1,5 @@
 package io.rollcall.server.store;
 
-import com.ethlo.time.ITU;
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
@@ -25,14 +9,16 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.leader.LeaderRegister;
-import io.rollcall.server.store.records.RequiredComponents;
+import io.rollcall.server.store.records.StoredJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 
 /**
  * Encodes, decodes and checksums the body of a stored row. The body is a Java record serialized as JSON, with one field
@@ -47,20 +33,6 @@ import org.jspecify.annotations.Nullable;
  * rows of older ones. Any other missing or unknown field is treated as corruption.
  */
 public final class Row<T> {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .visibility(PropertyAccessor.ALL, Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-            .visibility(PropertyAccessor.CREATOR, Visibility.ANY)
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.USE_DEFAULTS))
-            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .addMixIn(NodeId.class, NodeIdMixin.class)
-            .addModule(new SimpleModule()
-                    .addSerializer(Instant.class, ToStringSerializer.instance)
-                    .addDeserializer(Instant.class, new InstantDeserializer()))
-            .build();
-    private static final ObjectMapper STRICT = MAPPER.copy().setAnnotationIntrospector(new RequiredComponents());
-
     public static final Row<NamespaceBody> NAMESPACE = new Row<>("namespace", NamespaceBody.class);
     public static final Row<Node> NODE = new Row<>("node", Node.class);
     public static final Row<SessionEnd[]> ENDED = new Row<>("ended", SessionEnd[].class);
@@ -73,12 +45,12 @@ public final class Row<T> {
 
     /** @param table the kind of row, which appears in error messages and is part of the checksum */
     public Row(String table, Class<T> type) {
-        this(table, type, STRICT.readerFor(type));
+        this(table, type, StoredJson.STRICT_ROWS.readerFor(type));
     }
 
     private Row(String table, Class<T> type, ObjectReader reader) {
         this.table = table;
-        this.writer = MAPPER.writerFor(type);
+        this.writer = StoredJson.ROWS.writerFor(type);
         this.reader = reader;
     }
 
@@ -90,7 +62,8 @@ public final class Row<T> {
         return new Row<>(
                 table,
                 type,
-                MAPPER.readerFor(type)
+                StoredJson.ROWS
+                        .readerFor(type)
                         .without(
                                 DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                                 DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES));
@@ -138,10 +111,13 @@ public final class Row<T> {
         public static LogEntryBody of(LogEntry entry) {
             long epoch = entry.epoch();
             return switch (entry.change()) {
-                case Change.NodeChanged(var node, var ended) -> new LogEntryBody(epoch, node, null, ended.orElse(null), null, null);
-                case Change.NodeRemoved(_, var node, var ended) -> new LogEntryBody(epoch, null, node, ended.orElse(null), null, null);
-                case Change.LeaderChanged(_, var leader) -> new LogEntryBody(epoch, null, null, null, leader, null);
-                case Change.BootstrapChanged(_, var bootstrap) -> new LogEntryBody(epoch, null, null, null, null, bootstrap);
+                case Change.NodeChanged(var node, var ended) ->
+                    new LogEntryBody(epoch, node, null, ended.orElse(null), null, null);
+                case Change.NodeRemoved(var _, var node, var ended) ->
+                    new LogEntryBody(epoch, null, node, ended.orElse(null), null, null);
+                case Change.LeaderChanged(var _, var leader) -> new LogEntryBody(epoch, null, null, null, leader, null);
+                case Change.BootstrapChanged(var _, var bootstrap) ->
+                    new LogEntryBody(epoch, null, null, null, null, bootstrap);
             };
         }
 
@@ -203,41 +179,12 @@ public final class Row<T> {
         }
         try {
             return reader.readValue(body);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IOException(name(namespace, key) + " cannot be read: " + e.getOriginalMessage(), e);
         }
     }
 
     private String name(String namespace, long key) {
         return "\"" + table + "\" row " + key + (namespace.isEmpty() ? "" : " of namespace " + namespace);
-    }
-
-    /** A Jackson mixin that writes a {@link NodeId} as a number. */
-    private abstract static class NodeIdMixin {
-        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-        NodeIdMixin(int unused) {}
-
-        @JsonValue
-        abstract int value();
-    }
-
-    /**
-     * Parses RFC 3339 timestamps with nanosecond precision. This class uses the ITU (Internet Time Utility) library
-     * because the JDK's parser is slow: that parser accounted for 25% of the time needed to load a store.
-     */
-    private static final class InstantDeserializer extends FromStringDeserializer<Instant> {
-
-        InstantDeserializer() {
-            super(Instant.class);
-        }
-
-        @Override
-        protected Instant _deserialize(String text, DeserializationContext context) throws IOException {
-            try {
-                return ITU.parseDateTime(text).toInstant();
-            } catch (DateTimeException e) {
-                return (Instant) context.handleWeirdStringValue(Instant.class, text, "%s", e.getMessage());
-            }
-        }
     }
 }

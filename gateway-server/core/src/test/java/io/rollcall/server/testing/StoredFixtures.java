@@ -1,7 +1,5 @@
 package io.rollcall.server.testing;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.rollcall.server.base.config.NamespaceSettings;
@@ -23,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
 
 /** Reads the literal samples of stored data, and finds the parts of a format that they do not cover. */
 public final class StoredFixtures {

@@ -48,7 +48,7 @@ class AccountRemovalIT {
         console.addAccount("colleague", "administrator", namespace);
         ApiClient second = api.withNewToken("second", "administrator", namespace);
         String usable =
-                second.ok("POST " + path + "/join-tokens", "{}").get("id").asText();
+                second.ok("POST " + path + "/join-tokens", "{}").get("id").asString();
         for (String identity : List.of("operator/kept", "reader/kept", "operator/revoked")) {
             String page = console.submit(
                             "/connect",

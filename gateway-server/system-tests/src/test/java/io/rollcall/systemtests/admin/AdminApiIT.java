@@ -3,7 +3,6 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.jointoken.JoinTokenFacade;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the administration API, and the commands that use it, against a real gateway with enrollment. */
 @Tag("etcd")
@@ -98,17 +98,17 @@ class AdminApiIT {
                 "{'name': 'schemas', 'document': {'credential-lifetime': '10m', 'kubernetes': " + rule + "}}");
         JsonNode configured =
                 api.ok("PATCH /namespaces/schemas", "{'document': {'discovery-credentials': 'certificate'}}");
-        assertThat(configured.at("/settings/credential-lifetime").asText()).isEqualTo("10m");
-        assertThat(configured.at("/settings/kubernetes/node-ids").asText()).isEqualTo("0-4");
+        assertThat(configured.at("/settings/credential-lifetime").asString()).isEqualTo("10m");
+        assertThat(configured.at("/settings/kubernetes/node-ids").asString()).isEqualTo("0-4");
         JoinToken token = JoinToken.parse(
                 api.ok("POST /namespaces/schemas/join-tokens", "{'node_ids': '7-9', 'max_uses': 2, 'lifetime': '1m'}")
                         .get("token")
-                        .asText());
+                        .asString());
         assertThat(new EnrollmentClient("schemas").enroll(gateway, token).identity())
                 .isEqualTo("node/7");
         String unused = api.ok("POST /namespaces/schemas/join-tokens", "{'identity': 'reader/prom'}")
                 .get("id")
-                .asText();
+                .asString();
         api.ok("POST /namespaces/schemas/join-tokens/" + unused + "/revoke", REASON);
         api.ok("POST /namespaces/schemas/rotate-ca", "{'immediately': false, 'reason': 'a test'}");
         api.ok("POST /namespaces/schemas/revoke-nodes", SELECTION.formatted(7));
@@ -213,7 +213,7 @@ class AdminApiIT {
     void anApiToken_canRevokeItself() throws Exception {
         String secret = api.ok("POST /api-tokens", "{'name': 'once', 'role': 'administrator', 'all_namespaces': true}")
                 .get("secret")
-                .asText();
+                .asString();
         ApiClient once = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), secret);
 
         once.ok("POST /api-tokens/once/revoke");
@@ -271,7 +271,7 @@ class AdminApiIT {
         }
         if (body.contains("{epoch}")) {
             body = body.replace(
-                    "{epoch}", api.ok("GET /namespaces/" + source).get("epoch").asText());
+                    "{epoch}", api.ok("GET /namespaces/" + source).get("epoch").asString());
         }
         return client.send(request, body);
     }
@@ -313,7 +313,7 @@ class AdminApiIT {
         JsonNode reader =
                 cli.ok("join-token create shop --reader prom --json").json().getFirst();
         assertThat(new EnrollmentClient("shop")
-                        .enroll(gateway, JoinToken.parse(reader.get("token").asText()))
+                        .enroll(gateway, JoinToken.parse(reader.get("token").asString()))
                         .identity())
                 .isEqualTo("reader/prom");
         assertThat(cli.ok("join-token list shop").out()).containsPattern(id + " +usable +nodes 0-7 +1/3 +node/0 ");
@@ -340,7 +340,7 @@ class AdminApiIT {
                 .contains("Join token " + id + " was revoked too");
         cli.ok("node remove shop reader/prom --yes");
         assertThat(cli.ok("node list shop --json").json()).singleElement().satisfies(node -> {
-            assertThat(node.at("/enrollment/revocation/reason").asText()).isEqualTo("stolen");
+            assertThat(node.at("/enrollment/revocation/reason").asString()).isEqualTo("stolen");
             assertThat(node.requiredAt("/enrollment/outdated").asBoolean()).isFalse();
         });
         JoinToken leaked =

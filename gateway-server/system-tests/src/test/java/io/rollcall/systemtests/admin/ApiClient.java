@@ -2,10 +2,6 @@ package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -16,6 +12,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** Calls the administration API. Checks each response, and each accepted request, against the OpenAPI document. */
 public final class ApiClient {
@@ -33,7 +33,7 @@ public final class ApiClient {
     /** @param body a missing node unless the response is JSON */
     public record Response(int status, JsonNode body) {
         public String message() {
-            return body.path("message").asText();
+            return body.path("message").asString();
         }
     }
 
@@ -49,7 +49,7 @@ public final class ApiClient {
                 "POST /api-tokens",
                 "{'name': '%s', 'role': '%s', 'namespaces': ['%s']}"
                         .formatted(name, role, String.join("', '", namespaces)));
-        return new ApiClient(http, consoleUrl, created.get("secret").asText());
+        return new ApiClient(http, consoleUrl, created.get("secret").asString());
     }
 
     public String token() {
@@ -101,7 +101,7 @@ public final class ApiClient {
             }
             String type =
                     response.headers().firstValue("Content-Type").orElseThrow().replaceFirst(";.*", "");
-            assertThat(content.fieldNames()).toIterable().as(route).contains(type);
+            assertThat(content.propertyNames()).as(route).contains(type);
             if (!type.equals("application/json")) {
                 return MissingNode.getInstance();
             }

@@ -2,12 +2,12 @@ package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CaseFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks the OpenAPI document against the conventions that its own description states. {@link OpenApiIT} checks
@@ -30,21 +30,21 @@ class ApiConventionsIT {
                     .path("parameters")
                     .valueStream()
                     .map(OpenApi::resolve)
-                    .forEach(parameter -> checkField(parameter.get("name").asText(), parameter.get("schema")));
+                    .forEach(parameter -> checkField(parameter.get("name").asString(), parameter.get("schema")));
         });
     }
 
     @Test
     void everyList_isAnObjectWithAnArrayThatIsNamedAfterItsItems() {
         OpenApi.OPERATIONS.forEach((route, operation) -> {
-            if (operation.get("operationId").asText().startsWith("list") && !route.endsWith("/targets")) {
+            if (operation.get("operationId").asString().startsWith("list") && !route.endsWith("/targets")) {
                 JsonNode list = OpenApi.responseContent(route, 200).at("/application~1json/schema");
                 assertThat(schemaName(list)).as("the schema of %s", route).endsWith("List");
                 String items = CaseFormat.UPPER_CAMEL.to(
                         CaseFormat.LOWER_UNDERSCORE, schemaName(list).replaceFirst("List$", "s"));
                 assertThat(OpenApi.resolve(list)
                                 .at("/properties/" + items + "/type")
-                                .asText())
+                                .asString())
                         .as("the type of %s in %s", items, route)
                         .isEqualTo("array");
             }
@@ -54,11 +54,10 @@ class ApiConventionsIT {
     @Test
     void everyError_hasTheSameSchema() {
         OpenApi.OPERATIONS.forEach((route, operation) -> {
-            assertThat(operation.get("responses").fieldNames())
-                    .toIterable()
+            assertThat(operation.get("responses").propertyNames())
                     .as(route)
                     .allMatch(status -> status.matches("2..|default"));
-            assertThat(operation.at("/responses/default/$ref").asText())
+            assertThat(operation.at("/responses/default/$ref").asString())
                     .as(route)
                     .endsWith("/responses/Error");
         });
@@ -83,11 +82,11 @@ class ApiConventionsIT {
         if (name.matches(DURATION_NAME)) {
             assertThat(parts).as(name).map(ApiConventionsIT::schemaName).contains("Duration");
         } else if (name.matches(INSTANT_NAME)) {
-            assertThat(schema.path("format").asText()).as(name).isEqualTo("date-time");
+            assertThat(schema.path("format").asString()).as(name).isEqualTo("date-time");
         }
         parts.forEach(part -> assertThat(part.path("enum"))
                 .as(name)
-                .allMatch(value -> value.asText().matches(SNAKE_CASE + "|")));
+                .allMatch(value -> value.asString().matches(SNAKE_CASE + "|")));
         checkFields(schema);
     }
 
@@ -103,6 +102,6 @@ class ApiConventionsIT {
     }
 
     private static String schemaName(JsonNode reference) {
-        return reference.path("$ref").asText().replaceFirst(".*/", "");
+        return reference.path("$ref").asString().replaceFirst(".*/", "");
     }
 }

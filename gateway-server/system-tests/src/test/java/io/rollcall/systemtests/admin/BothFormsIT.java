@@ -2,8 +2,6 @@ package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.cli.Main;
 import io.rollcall.systemtests.harness.AdminCli.Result;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs each command that accepts either admin.json or a certificate in both forms, and compares what they print. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -199,15 +199,15 @@ class BothFormsIT {
         for (String field : List.of("last_seen", "joined_at")) {
             if (admin.has(field)) {
                 assertThat(Duration.between(
-                                        Instant.parse(admin.remove(field).asText()),
-                                        Instant.parse(operator.remove(field).asText()))
+                                        Instant.parse(admin.remove(field).asString()),
+                                        Instant.parse(operator.remove(field).asString()))
                                 .abs())
                         .isLessThan(Duration.ofMinutes(1));
             }
         }
         if (admin.has("gateway_uptime")) {
-            assertThat(Durations.parse(operator.remove("gateway_uptime").asText()))
-                    .isCloseTo(Durations.parse(admin.remove("gateway_uptime").asText()), Duration.ofMinutes(1));
+            assertThat(Durations.parse(operator.remove("gateway_uptime").asString()))
+                    .isCloseTo(Durations.parse(admin.remove("gateway_uptime").asString()), Duration.ofMinutes(1));
         }
     }
 

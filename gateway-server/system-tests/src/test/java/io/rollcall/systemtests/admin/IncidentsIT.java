@@ -3,7 +3,6 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.admin.namespace.NamespaceFacade;
 import io.rollcall.server.base.config.NodeIdRange;
@@ -25,6 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Follows incidents from a node's report to the console, the API and {@code rollcall status --since}. */
 class IncidentsIT {
@@ -201,9 +201,9 @@ class IncidentsIT {
 
     private static List<String> describe(AdminCli admin, String namespace) throws IOException {
         return incidents(admin, namespace).stream()
-                .map(incident -> incident.get("health").asText()
+                .map(incident -> incident.get("health").asString()
                         + (incident.hasNonNull("end") ? " ended " : " ongoing ")
-                        + incident.get("cause").asText())
+                        + incident.get("cause").asString())
                 .toList();
     }
 
@@ -219,6 +219,6 @@ class IncidentsIT {
     }
 
     private static Instant time(JsonNode incident, String field) {
-        return Instant.parse(incident.get(field).asText());
+        return Instant.parse(incident.get(field).asString());
     }
 }

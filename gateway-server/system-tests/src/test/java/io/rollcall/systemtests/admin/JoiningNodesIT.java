@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.rollcall.cli.Main;
 import io.rollcall.systemtests.harness.AdminCli;
@@ -26,6 +25,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Takes a cluster through each state in which a node waits, and checks that the API and the CLI explain it alike. */
 @Tag("e2e")
@@ -109,7 +109,7 @@ class JoiningNodesIT {
                             .setUnready(true)
                             .build());
             assertWaits("cannot_serve", "no_ready_member", "no_heartbeats", "");
-            assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("state").asText())
+            assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("state").asString())
                     .isEqualTo("unready");
 
             api.ok("POST /namespaces/alpha/evict-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
@@ -142,11 +142,11 @@ class JoiningNodesIT {
     private void assertWaits(String... reasons) throws Exception {
         List<String> fromApi = new ArrayList<>();
         for (JsonNode node : api.ok("GET /namespaces/alpha/nodes").get("nodes")) {
-            fromApi.add(node.get("reason").asText());
+            fromApi.add(node.get("reason").asString());
         }
         assertThat(fromApi).containsExactly(reasons);
         assertThat(new AdminCli.Result(0, cli("node", "list", "--json"), "").json())
-                .map(node -> node.get("reason").asText())
+                .map(node -> node.get("reason").asString())
                 .containsExactly(reasons);
     }
 
@@ -155,7 +155,7 @@ class JoiningNodesIT {
         gateway.elapse(Duration.ofSeconds(1));
         await().untilAsserted(() -> assertThat(api.ok("GET /namespaces/alpha/nodes/" + node)
                         .get("state")
-                        .asText())
+                        .asString())
                 .isNotEqualTo("suspected"));
     }
 

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -23,6 +22,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests each way to lose access against each kind of credential that a thief can create with that access. The thief and
@@ -159,7 +159,7 @@ class LosingAccessIT {
                     centralToken(stolen, "link")
                             .ok("POST /accounts", "{'user': 'x', 'role': 'administrator', 'all_namespaces': true}")
                             .get("secret")
-                            .asText());
+                            .asString());
             ApiClient hidden = at(only, session.addToken("hidden", "administrator"));
             hidden.ok("DELETE /accounts/x");
             hidden.ok("POST /api-tokens/link/revoke");
@@ -169,14 +169,14 @@ class LosingAccessIT {
 
             assertThat(admin.ok("POST /api-tokens/stolen/revoke")
                             .get("remaining")
-                            .findValuesAsText("name"))
+                            .findValuesAsString("name"))
                     .containsExactly("API token hidden");
         }
     }
 
     private ApiClient centralToken(ApiClient creator, String name) throws Exception {
         String body = "{'name': '" + name + "', 'role': 'administrator', 'all_namespaces': true}";
-        return at(home, creator.ok("POST /api-tokens", body).get("secret").asText());
+        return at(home, creator.ok("POST /api-tokens", body).get("secret").asString());
     }
 
     private void use(InProcessGateway ofAdministrator, InProcessGateway ofThief) throws Exception {
@@ -193,9 +193,9 @@ class LosingAccessIT {
             JsonNode reply = admin.ok(way.request().formatted(thief), way.body());
 
             String remaining = reply.path(reply.has("remaining") ? "remaining" : "credentials")
-                    .findValuesAsText("name")
+                    .findValuesAsString("name")
                     .toString();
-            String revoked = reply.path("revoked").findValuesAsText("name").toString();
+            String revoked = reply.path("revoked").findValuesAsString("name").toString();
             assertThat(new EnrollingGateway(away).admin().catchUp()).isTrue();
             for (Loot item : loot) {
                 boolean isRevoked = way.revokes().contains(item.kind());
@@ -219,7 +219,7 @@ class LosingAccessIT {
                 thief,
                 there.ok("POST /accounts", "{'user': '" + thief + "', " + central)
                         .get("secret")
-                        .asText());
+                        .asString());
         there.ok("POST /accounts", "{'user': 'victim-of-" + thief + "', " + central);
         ApiClient stolen = at(away, session.addToken(thief, "administrator"));
 
@@ -247,8 +247,9 @@ class LosingAccessIT {
         loot.add(loot(Kind.ACCOUNT, stolen.ok("POST /accounts", "{'user': 'twin-of-" + thief + "', " + central)));
         loot.add(loot(Kind.RESET_ACCOUNT, stolen.ok("POST /accounts/victim-of-" + thief + "/password")));
         assertThat(loot).map(Loot::kind).containsExactlyInAnyOrder(Kind.values());
-        await().until(() -> admin.ok("GET /accounts").findValuesAsText("user").contains(thief));
-        await().until(() -> admin.ok("GET /api-tokens").findValuesAsText("name").contains(thief));
+        await().until(() -> admin.ok("GET /accounts").findValuesAsString("user").contains(thief));
+        await().until(() ->
+                admin.ok("GET /api-tokens").findValuesAsString("name").contains(thief));
         return loot;
     }
 
@@ -260,22 +261,22 @@ class LosingAccessIT {
     }
 
     private Loot loot(Kind kind, JsonNode password) {
-        String user = password.get("name").asText();
+        String user = password.get("name").asString();
         return new Loot(kind, "Account " + user, () -> {
             ConsoleHttp browser = new ConsoleHttp(away);
-            return browser.signIn(user, password.get("secret").asText()) == 303;
+            return browser.signIn(user, password.get("secret").asString()) == 303;
         });
     }
 
     private long usableJoinTokens(String namespace) throws Exception {
         return Collections.frequency(
-                admin.ok("GET /namespaces/" + namespace + "/join-tokens").findValuesAsText("state"), "usable");
+                admin.ok("GET /namespaces/" + namespace + "/join-tokens").findValuesAsString("state"), "usable");
     }
 
     private static JoinToken joinToken(ApiClient api, String namespace, String body) throws Exception {
         return JoinToken.parse(api.ok("POST /namespaces/" + namespace + "/join-tokens", body)
                 .get("token")
-                .asText());
+                .asString());
     }
 
     private static ApiClient at(InProcessGateway gateway, String token) throws Exception {

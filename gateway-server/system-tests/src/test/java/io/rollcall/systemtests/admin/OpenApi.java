@@ -3,8 +3,6 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.server.admin.web.json.OpenApiDocument;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The API's OpenAPI document, with a check of JSON values against the parts of JSON Schema that the document uses. */
 final class OpenApi {
@@ -50,7 +50,7 @@ final class OpenApi {
     /** Returns the routes that need a gateway with a master key. */
     static List<String> enrollmentRoutes() {
         return OPERATIONS.keySet().stream()
-                .filter(route -> OPERATIONS.get(route).at("/tags/0").asText().equals("enrollment"))
+                .filter(route -> OPERATIONS.get(route).at("/tags/0").asString().equals("enrollment"))
                 .toList();
     }
 
@@ -96,16 +96,16 @@ final class OpenApi {
         JsonNode type = schema.path("type");
         assertThat(type.isArray() ? type.valueStream() : Stream.of(type))
                 .as("the type of %s", where)
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .contains(typeOf(value));
         if (schema.has("enum")) {
             assertThat(schema.get("enum")).as(where).contains(value);
         }
-        if (value.isTextual() && schema.has("pattern")) {
-            assertThat(value.asText()).as(where).matches(schema.get("pattern").asText());
+        if (value.isString() && schema.has("pattern")) {
+            assertThat(value.asString()).as(where).matches(schema.get("pattern").asString());
         }
-        if (value.isTextual() && schema.path("format").asText().equals("date-time")) {
-            assertThatCode(() -> Instant.parse(value.asText())).as(where).doesNotThrowAnyException();
+        if (value.isString() && schema.path("format").asString().equals("date-time")) {
+            assertThatCode(() -> Instant.parse(value.asString())).as(where).doesNotThrowAnyException();
         }
         if (value.isArray()) {
             value.forEach(item -> check(where + "[]", item, schema.get("items")));
@@ -119,7 +119,7 @@ final class OpenApi {
     private static void checkFields(String where, JsonNode object, JsonNode schema) {
         withBases(schema)
                 .flatMap(part -> part.path("required").valueStream())
-                .forEach(name -> assertThat(object.has(name.asText()))
+                .forEach(name -> assertThat(object.has(name.asString()))
                         .as("%s has the field %s", where, name)
                         .isTrue());
         Map<String, JsonNode> properties = properties(schema);
@@ -140,7 +140,9 @@ final class OpenApi {
     }
 
     static JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? DOCUMENT.requiredAt(node.get("$ref").asText().substring(1)) : node;
+        return node.has("$ref")
+                ? DOCUMENT.requiredAt(node.get("$ref").asString().substring(1))
+                : node;
     }
 
     /** Fails if a reference leads nowhere, or if a path's placeholders differ from its declared parameters. */
@@ -149,7 +151,7 @@ final class OpenApi {
         DOCUMENT.get("paths")
                 .forEachEntry((path, item) -> assertThat(item.path("parameters"))
                         .as(path)
-                        .map(parameter -> "{" + resolve(parameter).get("name").asText() + "}")
+                        .map(parameter -> "{" + resolve(parameter).get("name").asString() + "}")
                         .isEqualTo(Stream.of(path.split("/"))
                                 .filter(segment -> segment.startsWith("{"))
                                 .toList()));

@@ -195,7 +195,7 @@ class OpenApiIT {
         api.ok("POST /namespaces/alpha/mute", "{'duration': '1h', 'reason': 'a test'}");
         api.ok("POST /teams", "{'name': 'ml'}");
         api.ok("PATCH /teams/ml", "{'max_namespaces': 3}");
-        String event = api.ok("GET /audit").at("/events/0/id").asText();
+        String event = api.ok("GET /audit").at("/events/0/id").asString();
         Set<String> routes = new TreeSet<>(OpenApi.OPERATIONS.keySet());
         routes.removeAll(OpenApi.enrollmentRoutes()); // AdminApiIT checks these.
         for (String route : routes) {

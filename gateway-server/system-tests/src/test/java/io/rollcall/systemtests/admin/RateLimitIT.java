@@ -3,7 +3,6 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.cli.Main;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -17,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests how {@code rollcall} waits for a team's limit of 100 actions in ten minutes. */
 @Tag("e2e")
@@ -40,7 +40,7 @@ class RateLimitIT {
             String secret = new ObjectMapper()
                     .readTree(team.adminFile().toFile())
                     .get("token")
-                    .asText();
+                    .asString();
             ApiClient api = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), secret);
             for (int i = 0; i < 100; i++) {
                 api.ok("POST " + PATH, "{}");

@@ -93,7 +93,7 @@ class StatusCommandIT {
             assertThat(cluster.asAdministrator("status NAMESPACE").out())
                     .containsSubsequence("degraded", "next step:", "NODE ");
             Result checked = cluster.admin.run("status --check --json");
-            assertThat(checked.json()).map(it -> it.path("health").asText()).startsWith("down", "degraded", "empty");
+            assertThat(checked.json()).map(it -> it.path("health").asString()).startsWith("down", "degraded", "empty");
             assertThat(checked.exitCode()).isEqualTo(NOT_HEALTHY);
 
             for (String name : List.of(cluster.name, worse.name)) {
@@ -412,7 +412,7 @@ class StatusCommandIT {
                     .anyMatch(line -> line.startsWith(cluster.name))
                     .anyMatch(line -> line.startsWith("11 more clusters are healthy, and "));
             assertThat(cluster.admin.ok("status --json").json())
-                    .filteredOn(it -> it.path("health").asText().equals("healthy"))
+                    .filteredOn(it -> it.path("health").asString().equals("healthy"))
                     .hasSize(11);
         } finally {
             for (OperatedCluster other : others) {

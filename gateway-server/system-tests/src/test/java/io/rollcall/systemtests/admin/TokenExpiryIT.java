@@ -3,7 +3,6 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.Browser;
 import io.rollcall.server.admin.GatewayFixture;
 import io.rollcall.server.base.system.Secrets;
@@ -18,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("e2e")
 class TokenExpiryIT {
@@ -69,7 +69,7 @@ class TokenExpiryIT {
             fixture.advanceTime(Duration.ofDays(5));
             // The reply to a first attempt is lost, so its token is never used.
             String held = Secrets.fingerprint(
-                    new ObjectMapper().readTree(file.toFile()).get("token").asText());
+                    new ObjectMapper().readTree(file.toFile()).get("token").asString());
             new ApiClient(
                             HttpClient.newBuilder()
                                     .sslContext(fixture.certificates.tls())

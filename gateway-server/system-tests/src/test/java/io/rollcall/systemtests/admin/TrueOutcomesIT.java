@@ -3,7 +3,6 @@ package io.rollcall.systemtests.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Checks that the console, the API and the command line say the same true things about a change. */
 @Tag("e2e")
@@ -108,7 +108,7 @@ class TrueOutcomesIT {
                             page("/namespaces/db/delete"),
                             api.ok("GET /namespaces/db", "")
                                     .path("deletion_warning")
-                                    .asText(),
+                                    .asString(),
                             cli.ok("namespace delete db --yes").err()))
                     .allSatisfy(text -> assertThat(text).contains("db still expects members with disks: node/1"));
         }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks what the console, the APIs and the metrics report about a cluster of two members with disks. */
 class ClusterHealthIT {
@@ -142,7 +142,7 @@ class ClusterHealthIT {
         String event = new ObjectMapper()
                 .readTree(admin.page("/api/v1/audit?text=marquee"))
                 .requiredAt("/events/0/id")
-                .asText();
+                .asString();
         for (String path : List.of("/events", "/events/" + event, "/namespaces/alpha/events")) {
             assertQuoted(admin, path);
         }

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -50,6 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Verifies that a flood of requests from one tenant does not cause another tenant's nodes to be suspected or to expire.
@@ -317,11 +317,11 @@ class FloodIT {
     }
 
     private static boolean isRateRefusal(JsonNode line) {
-        return line.path("reason").asText().equals("RATE_EXCEEDED");
+        return line.path("reason").asString().equals("RATE_EXCEEDED");
     }
 
     private static boolean isFromBeta(JsonNode line) {
-        return line.path("namespace").asText().equals("beta");
+        return line.path("namespace").asString().equals("beta");
     }
 
     private static long percentile(List<Long> sorted, int percent) {

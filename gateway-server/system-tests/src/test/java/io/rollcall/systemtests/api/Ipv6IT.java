@@ -82,12 +82,12 @@ class Ipv6IT {
 
             assertConsoleWorks(gateway);
             assertThat(new AuditLines(gateway.dataDir()).of("change"))
-                    .filteredOn(line -> line.path("method").asText().equals("RegisterNode"))
+                    .filteredOn(line -> line.path("method").asString().equals("RegisterNode"))
                     .extracting(
-                            line -> line.path("changes").path(0).path("address").asText())
+                            line -> line.path("changes").path(0).path("address").asString())
                     .containsExactly("[::1]:" + gateway.port(), "[fd00::7]:5000");
             assertThat(new AuditLines(gateway.dataDir()).of("change"))
-                    .allSatisfy(line -> assertThat(line.path("from").asText()).matches("\\[::1]:\\d+"));
+                    .allSatisfy(line -> assertThat(line.path("from").asString()).matches("\\[::1]:\\d+"));
         }
     }
 

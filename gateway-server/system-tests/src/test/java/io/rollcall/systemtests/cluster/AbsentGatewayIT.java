@@ -7,8 +7,6 @@ import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -23,6 +21,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests how the gateways on a real etcd report a gateway that was killed or stopped. */
 @Tag("long")
@@ -43,7 +43,7 @@ class AbsentGatewayIT {
                 .readTree(console.page("/api/v1/gateways"))
                 .get("gateways")
                 .valueStream()
-                .filter(row -> row.path("node_address").asText().equals(gateway.target()))
+                .filter(row -> row.path("node_address").asString().equals(gateway.target()))
                 .findFirst();
     }
 
@@ -51,7 +51,7 @@ class AbsentGatewayIT {
         return await(gateway.target() + " to be listed as " + state)
                 .until(
                         () -> row(console, gateway)
-                                .filter(row -> row.path("state").asText().equals(state)),
+                                .filter(row -> row.path("state").asString().equals(state)),
                         Optional::isPresent)
                 .orElseThrow();
     }
@@ -74,13 +74,13 @@ class AbsentGatewayIT {
                 killed.process().exitCode();
 
                 lost = awaitState(console, killed, "lost");
-                assertThat(Instant.parse(lost.path("reported_at").asText()))
-                        .isBetween(Instant.parse(lost.path("started_at").asText()), Instant.now());
+                assertThat(Instant.parse(lost.path("reported_at").asString()))
+                        .isBetween(Instant.parse(lost.path("started_at").asString()), Instant.now());
                 awaitAlarm(survivor, true);
                 assertThat(console.page("/")).contains("redundancy is lost", killed.target());
             }
 
-            String id = lost.path("id").asText();
+            String id = lost.path("id").asString();
             try (InProcessGateway restarted = second(killed, dir).start();
                     InProcessGateway third =
                             second(killed, dir.resolve("third")).start()) {
@@ -108,7 +108,7 @@ class AbsentGatewayIT {
         }
         try (InProcessGateway survivor = second(stopped, dir).start()) {
             ConsoleHttp console = signIn(survivor, ConsoleHttp.PASSWORD);
-            String id = awaitState(console, stopped, "stopped").path("id").asText();
+            String id = awaitState(console, stopped, "stopped").path("id").asString();
             assertThat(ConsoleHttp.scrape(survivor)).doesNotContain(ALARM);
 
             survivor.clock().stepWallClock(Duration.ofMinutes(10));

@@ -16,7 +16,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.rollcall.client.GatewayClient;
@@ -73,6 +72,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests two gateways on a real etcd. A node can connect to either gateway, whether or not that gateway owns the node's
@@ -209,7 +209,7 @@ class AnyGatewayIT {
                     .isTrue();
             assertThat(api.ok("GET /namespaces/alpha/nodes/2")
                             .get("client_version")
-                            .asText())
+                            .asString())
                     .isEqualTo(version);
             assertThat(console.page("/namespaces/alpha/nodes/1")).containsPattern("Client version.*>unknown<");
             assertThat(console.page("/namespaces/alpha/nodes/2")).contains("Client version</dt><dd>" + version);
@@ -311,7 +311,7 @@ class AnyGatewayIT {
                 .pollInterval(Duration.ofMillis(200))
                 .untilAsserted(() -> assertThat(new ObjectMapper()
                                 .readTree(console.page("/api/v1/gateways"))
-                                .findValuesAsText("owned_namespaces"))
+                                .findValuesAsString("owned_namespaces"))
                         .hasSize(2)
                         .doesNotContain("0"));
     }

@@ -150,7 +150,7 @@ class ApplyIT {
             assertOnlyAlphaFails(cli.run(apply), "cannot read " + files.crl, "created");
             TenantFiles.write(files.crl, crl(2, List.of(1)));
             assertThat(cli.ok(apply + " --json").json())
-                    .map(reply -> reply.get("result").asText())
+                    .map(reply -> reply.get("result").asString())
                     .containsExactly("created", "unchanged");
 
             TenantFiles.write(files.crl, crl(1, List.of()));

@@ -7,7 +7,6 @@ import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.app.CrashingGateway;
 import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the audit logs of two gateways that own a namespace in turn. */
 @Tag("long")

@@ -46,7 +46,7 @@ class SourceAddressIT {
             ConsoleHttp console = new ConsoleHttp(gateway);
             console.signIn("admin", gateway.consolePassword());
             ApiClient api = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), console.addToken("job"));
-            assertThat(api.ok("GET /namespaces/alpha/nodes/1").findValuesAsText("source_address"))
+            assertThat(api.ok("GET /namespaces/alpha/nodes/1").findValuesAsString("source_address"))
                     .containsExactly(NAT);
             assertThat(api.ok("GET /namespaces/alpha/status").get("issues")).isEmpty();
             assertThat(console.page("/namespaces/alpha/nodes/1")).contains(NAT + "</code></dd>");

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests the console in Chromium against a real gateway. Besides a few running nodes, the gateway has about 10,000 nodes
@@ -295,7 +295,7 @@ class ConsoleBrowserIT {
         String event = new ObjectMapper()
                 .readTree(admin.page("/api/v1/audit?size=1"))
                 .at("/events/0/id")
-                .asText();
+                .asString();
         List<String> pages =
                 new ArrayList<>(List.of("/namespaces/none", "/namespaces/one", "/namespaces/some?size=20"));
         for (String route : ConsoleRoutes.all(dir.resolve("routes"))) {

@@ -78,7 +78,7 @@ class ConsoleIsolationIT {
             }
             for (String namespace : Set.of(OTHER_NAMESPACE, MANAGED_NAMESPACE, "alpha")) {
                 String path = ConsoleRoutes.path(route, namespace, OTHER_NODE_ID, event);
-                for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
+                for (String[] headers : new String[][] {{"Accept", "text/html"}, {"Rollcall-Refresh", "true"}}) {
                     assertThat(content(anna, path, headers)
                                     .replace(path, "")
                                     .replace("node/" + OTHER_NODE_ID + " is not listed in alpha.", ""))

@@ -51,9 +51,9 @@ class ConsoleRestartIT {
         new AuditLines(gateway.dataDir())
                 .await(
                         "console-action",
-                        record -> record.path("method").asText().equals("reset-password")
-                                && record.path("chain").asText().equals("_accounts")
-                                && record.path("caller").asText().equals("console/(command line)"));
+                        record -> record.path("method").asString().equals("reset-password")
+                                && record.path("chain").asString().equals("_accounts")
+                                && record.path("caller").asString().equals("console/(command line)"));
         return reset.out().strip();
     }
 }

@@ -57,7 +57,7 @@ class EnrollmentBrowserIT {
             page.press("#name", "Enter");
 
             String command = createToken();
-            failRefresh(503, Map.of("HX-Refresh", "true"));
+            failRefresh(503, Map.of("Rollcall-Reload", "true"));
             failRefresh(404, Map.of("Rollcall-Refresh", "true"));
             assertThat(command)
                     .startsWith("export ROLLCALL_JOIN_TOKEN=rollcall1.")

@@ -162,7 +162,7 @@ class SlowClientsIT {
             Matcher path = Pattern.compile("(/assets/\\w+/)")
                     .matcher(connection.get("/signin", "").body());
             assertThat(path.find()).isTrue();
-            return path.group(1) + "htmx.js";
+            return path.group(1) + "console.css";
         }
     }
 

@@ -80,7 +80,7 @@ class TeamBrowserIT {
         String password = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), AdminCli.TOKEN.secret())
                 .ok("POST /accounts", "{'user': 'anna', 'role': 'administrator', 'teams': ['ml']}")
                 .get("secret")
-                .asText();
+                .asString();
         ConsoleHttp anna = new ConsoleHttp(gateway);
         assertThat(anna.signIn("anna", password)).isEqualTo(303);
         page.context().clearCookies();

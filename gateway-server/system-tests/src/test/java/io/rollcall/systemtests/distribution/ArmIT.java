@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs the release on Debian's Java and Python for ARM, which {@code scripts/install-arm-systems} wraps in an emulator.
@@ -230,7 +230,7 @@ class ArmIT {
     private static List<String> readyNodes(String namespace) throws IOException {
         return admin.ok("node list " + namespace + " --state ready --json").json().stream()
                 .map(node -> node.required("joined_at"))
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 

@@ -51,13 +51,11 @@ class ImageIT {
 
     @Test
     void theImage_declaresANonRootUserItsPortsAndItsVersion() {
-        assertThat(image.parameter("User").asText()).isEqualTo("65532:0");
-        assertThat(image.parameter("ExposedPorts").fieldNames())
-                .toIterable()
-                .containsOnly("8090/tcp", "8091/tcp", "8443/tcp");
+        assertThat(image.parameter("User").asString()).isEqualTo("65532:0");
+        assertThat(image.parameter("ExposedPorts").propertyNames()).containsOnly("8090/tcp", "8091/tcp", "8443/tcp");
         assertThat(image.parameter("Labels")
                         .path("org.opencontainers.image.version")
-                        .asText())
+                        .asString())
                 .isEqualTo(Distribution.VERSION);
     }
 

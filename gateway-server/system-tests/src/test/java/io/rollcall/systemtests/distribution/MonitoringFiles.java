@@ -1,13 +1,13 @@
 package io.rollcall.systemtests.distribution;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.server.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Reads the alert rules and the dashboard. */
 final class MonitoringFiles {
@@ -26,8 +26,8 @@ final class MonitoringFiles {
     static List<Query> ruleQueries() throws IOException {
         return rules().stream()
                 .map(rule -> new Query(
-                        rule.get("expr").asText(),
-                        rule.at("/annotations/summary").asText()))
+                        rule.get("expr").asString(),
+                        rule.at("/annotations/summary").asString()))
                 .toList();
     }
 
@@ -37,8 +37,9 @@ final class MonitoringFiles {
                 new ObjectMapper().readTree(DIRECTORY.resolve("dashboard.json").toFile());
         Stream<Query> panels = dashboard.findParents("expr").stream()
                 .map(target -> new Query(
-                        target.get("expr").asText(), target.get("legendFormat").asText()));
-        Stream<Query> variables = dashboard.findValuesAsText("query").stream()
+                        target.get("expr").asString(),
+                        target.get("legendFormat").asString()));
+        Stream<Query> variables = dashboard.findValuesAsString("query").stream()
                 .filter(query -> query.startsWith("label_values("))
                 .map(query ->
                         new Query(query.replaceFirst("label_values\\((.*), (\\w+)\\)", "count by ($2) ($1)"), ""));

@@ -2,8 +2,6 @@ package io.rollcall.systemtests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
@@ -20,6 +18,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks the alert rules and the dashboard with promtool, and compares the rules with the runbook. */
 @Tag("lint")
@@ -46,7 +46,7 @@ class MonitoringFilesIT {
     }
 
     private static String name(JsonNode rule) {
-        return rule.get("alert").asText();
+        return rule.get("alert").asString();
     }
 
     @Test
@@ -79,8 +79,8 @@ class MonitoringFilesIT {
 
         assertThat(rules).map(MonitoringFilesIT::name).containsExactlyElementsOf(runbook.keySet());
         for (JsonNode rule : rules) {
-            assertThat(rule.at("/labels/severity").asText()).isIn("critical", "warning");
-            assertThat(rule.at("/annotations/runbook").asText())
+            assertThat(rule.at("/labels/severity").asString()).isIn("critical", "warning");
+            assertThat(rule.at("/annotations/runbook").asString())
                     .isEqualTo(RUNBOOK + "#" + name(rule).toLowerCase(Locale.ROOT));
             assertThat(runbook.get(name(rule)))
                     .as("an explanation, followed by an action")
@@ -108,7 +108,7 @@ class MonitoringFilesIT {
     }
 
     private static boolean selectsAlarm(JsonNode rule, String type) {
-        String expression = rule.get("expr").asText();
+        String expression = rule.get("expr").asString();
         return expression.contains("rollcall_alarm{")
                 && TYPE_MATCHER
                         .matcher(expression)

@@ -152,6 +152,6 @@ class MonitoringIT {
 
     /** Returns the names of the alerts that are pending or firing. */
     private static List<String> alerts(Prometheus prometheus) throws Exception {
-        return prometheus.query("ALERTS", Instant.now()).findValuesAsText("alertname");
+        return prometheus.query("ALERTS", Instant.now()).findValuesAsString("alertname");
     }
 }

@@ -2,9 +2,6 @@ package io.rollcall.systemtests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The contents of an archive in the OCI image layout.
@@ -26,7 +26,7 @@ public record OciImage(List<Path> layers, JsonNode configuration) {
     public static OciImage extract(Path archive, Path dir) throws IOException, InterruptedException {
         ShellCommand.lines(Files.createDirectory(dir), "tar -xf \"$1\"", archive);
         JsonNode descriptor = read(dir.resolve("index.json")).at("/manifests/0");
-        assertThat(descriptor.path("mediaType").asText()).isEqualTo("application/vnd.oci.image.manifest.v1+json");
+        assertThat(descriptor.path("mediaType").asString()).isEqualTo("application/vnd.oci.image.manifest.v1+json");
         JsonNode manifest = read(blob(dir, descriptor));
         return new OciImage(
                 manifest.get("layers")
@@ -38,7 +38,7 @@ public record OciImage(List<Path> layers, JsonNode configuration) {
 
     /** Returns an execution parameter that is a list of strings, such as "Env". */
     List<String> strings(String name) {
-        return parameter(name).valueStream().map(JsonNode::asText).toList();
+        return parameter(name).valueStream().map(JsonNode::asString).toList();
     }
 
     JsonNode parameter(String name) {
@@ -88,7 +88,7 @@ public record OciImage(List<Path> layers, JsonNode configuration) {
         names.add("layer.tar");
         ShellCommand.lines(
                 dir, "tar -cf layer.tar --mode=a+rX -C \"$1\" \"$2\"", files.getParent(), files.getFileName());
-        ObjectNode extended = configuration.deepCopy();
+        ObjectNode extended = (ObjectNode) configuration.deepCopy();
         extended.remove("history");
         extended.withArray("/rootfs/diff_ids")
                 .add("sha256:" + Hashing.sha256().hashBytes(Files.readAllBytes(dir.resolve("layer.tar"))));
@@ -101,7 +101,7 @@ public record OciImage(List<Path> layers, JsonNode configuration) {
     }
 
     private static Path blob(Path dir, JsonNode descriptor) {
-        return dir.resolve("blobs").resolve(descriptor.get("digest").asText().replace(':', '/'));
+        return dir.resolve("blobs").resolve(descriptor.get("digest").asString().replace(':', '/'));
     }
 
     private static JsonNode read(Path file) throws IOException {

@@ -4,8 +4,6 @@ import static io.rollcall.systemtests.distribution.Distribution.VERSION;
 import static io.rollcall.systemtests.distribution.Distribution.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks the archives, the SBOM and the checksums that {@code scripts/package} has built. */
 @Tag("long")
@@ -118,14 +118,14 @@ class ReleaseFilesIT {
     void theSbom_listsExactlyTheJarsInLib() throws Exception {
         List<String> listed = new ArrayList<>();
         // The used part of the Envoy API is inside rollcall-xds.
-        assertThat(components().findValuesAsText("group")).contains(ENVOY);
+        assertThat(components().findValuesAsString("group")).contains(ENVOY);
         for (JsonNode component : components()) {
-            if (component.get("group").asText().equals(ENVOY)) {
+            if (component.get("group").asString().equals(ENVOY)) {
                 continue;
             }
             for (JsonNode hash : component.get("hashes")) {
-                if (hash.get("alg").asText().equals("SHA-256")) {
-                    listed.add(hash.get("content").asText());
+                if (hash.get("alg").asString().equals("SHA-256")) {
+                    listed.add(hash.get("content").asString());
                 }
             }
         }
@@ -139,20 +139,20 @@ class ReleaseFilesIT {
     void everyLibrary_isAttributed_andTheTextOfItsLicenseIsIncluded() throws IOException {
         String attributions = Files.readString(full.resolve("THIRD-PARTY.txt"));
         assertThat(components())
-                .filteredOn(component -> !component.get("group").asText().equals("io.rollcall"))
+                .filteredOn(component -> !component.get("group").asString().equals("io.rollcall"))
                 .isNotEmpty()
                 .allSatisfy(library -> {
-                    String name = library.get("name").asText();
+                    String name = library.get("name").asString();
                     assertThat(attributions)
-                            .contains(name + ":" + library.get("version").asText());
-                    if (library.get("group").asText().equals("org.bouncycastle")) {
+                            .contains(name + ":" + library.get("version").asString());
+                    if (library.get("group").asString().equals("org.bouncycastle")) {
                         // This license is not on the SPDX list.
                         assertThat(licenseInJar(
-                                        name + "-" + library.get("version").asText()))
+                                        name + "-" + library.get("version").asString()))
                                 .contains("The Legion of the Bouncy Castle", "Permission is hereby granted");
                         return;
                     }
-                    assertThat(library.get("licenses").findValuesAsText("id"))
+                    assertThat(library.get("licenses").findValuesAsString("id"))
                             .as("the licenses of %s", name)
                             .anyMatch(id -> Files.exists(full.resolve("licenses/" + id + ".txt")));
                 });

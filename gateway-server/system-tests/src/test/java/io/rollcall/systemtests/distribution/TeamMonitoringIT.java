@@ -3,8 +3,6 @@ package io.rollcall.systemtests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
@@ -33,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the monitoring guide's configurations for teams with the real Prometheus and Alertmanager. */
 @Tag("e2e")
@@ -66,7 +66,7 @@ class TeamMonitoringIT {
         String configuration = Prometheus.writeDocumentedFiles(gateway, dir);
         Files.writeString(
                 dir.resolve("rollcall/metrics-token"),
-                JSON.readTree(file.toFile()).get("token").asText());
+                JSON.readTree(file.toFile()).get("token").asString());
 
         try (Prometheus prometheus = new Prometheus(dir, configuration)) {
             awaitSeries(prometheus, "up == 1");
@@ -136,8 +136,8 @@ class TeamMonitoringIT {
         hooks.createContext("/", exchange -> {
             for (JsonNode labels : JSON.readTree(exchange.getRequestBody()).findValues("labels")) {
                 received.add(exchange.getRequestURI() + " "
-                        + labels.path("alertname").asText() + " "
-                        + labels.path("namespace").asText());
+                        + labels.path("alertname").asString() + " "
+                        + labels.path("namespace").asString());
             }
             exchange.sendResponseHeaders(204, -1);
             exchange.close();

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests that after a crash, the audit log still has intact hash chains and contains every acknowledged change (D1).
@@ -195,7 +195,7 @@ class AuditCrashIT {
         assertThat(loggedIncarnations()).containsAll(acknowledged.keySet());
 
         List<JsonNode> opened = audit.of(
-                "namespace-opened", line -> line.get("namespace").asText().equals("alpha"));
+                "namespace-opened", line -> line.get("namespace").asString().equals("alpha"));
         long loaded = opened.getLast().get("revision").asLong();
         assertThat(loaded).isGreaterThanOrEqualTo(Collections.max(acknowledged.values()));
         List<Long> recorded = audit.of("change").stream()

@@ -123,8 +123,8 @@ class AuditDamageIT {
             String message = "of chain alpha is missing or was modified";
             awaitLog(gateway, message);
             assertThat(audit.of("chain-broken")).singleElement().satisfies(line -> {
-                assertThat(line.get("message").asText()).endsWith(message);
-                assertThat(line.get("chain").asText()).isEqualTo("alpha");
+                assertThat(line.get("message").asString()).endsWith(message);
+                assertThat(line.get("chain").asString()).isEqualTo("alpha");
             });
             register(gateway, 3);
             gateway.shutDown();

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.api.watch.TestWatchClient;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests a real gateway whose audit log is on a full disk. The gateway must refuse any change that it cannot write to
@@ -161,9 +161,9 @@ class AuditFullDiskIT {
             assertThat(resumed)
                     .singleElement()
                     .satisfies(line ->
-                            assertThat(line.get("failed_since").asText()).isNotEmpty());
+                            assertThat(line.get("failed_since").asString()).isNotEmpty());
             gateway.shutDown();
-            assertThat(audit.of("refusal", line -> line.get("reason").asText().equals(reason())))
+            assertThat(audit.of("refusal", line -> line.get("reason").asString().equals(reason())))
                     .as("refusals during the outage are logged once space is available")
                     .isNotEmpty();
             assertThat(AuditVerification.of(gateway.dataDir()).fault()).isEmpty();

@@ -3,8 +3,6 @@ package io.rollcall.systemtests.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
@@ -46,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests that the audit log records the caller, source address, credentials, request and outcome, and never contains a
@@ -129,7 +129,7 @@ class AuditIT {
     }
 
     private static Predicate<JsonNode> serial(Credential credential) {
-        return line -> line.path("serial").asText().equals(hexSerial(credential));
+        return line -> line.path("serial").asString().equals(hexSerial(credential));
     }
 
     private static String hexSerial(Credential credential) {
@@ -138,7 +138,7 @@ class AuditIT {
 
     private static String jti(String token) throws Exception {
         byte[] claims = Base64.getUrlDecoder().decode(token.split("\\.")[1]);
-        return new ObjectMapper().readTree(claims).get("jti").asText();
+        return new ObjectMapper().readTree(claims).get("jti").asString();
     }
 
     /**
@@ -162,7 +162,7 @@ class AuditIT {
 
     private static void assertFields(JsonNode line, String... namesAndValues) {
         for (int i = 0; i < namesAndValues.length; i += 2) {
-            assertThat(line.path(namesAndValues[i]).asText())
+            assertThat(line.path(namesAndValues[i]).asString())
                     .as("%s of %s", namesAndValues[i], line)
                     .isEqualTo(namesAndValues[i + 1]);
         }
@@ -205,9 +205,9 @@ class AuditIT {
 
             // Changes are logged before the reply is sent, so there is no need to wait.
             List<JsonNode> changes =
-                    audit.of("change", line -> line.path("namespace").asText().equals("alpha"));
+                    audit.of("change", line -> line.path("namespace").asString().equals("alpha"));
             assertThat(changes)
-                    .extracting(line -> line.get("method").asText())
+                    .extracting(line -> line.get("method").asString())
                     .containsExactly("RegisterNode", "UpdateLeader", "RemoveNode", "ResetBootstrap");
             for (JsonNode byNode : changes.subList(0, 2)) {
                 assertCaller("node/1", node, node1, byNode);
@@ -217,12 +217,12 @@ class AuditIT {
                 assertCaller("operator/admin", operator, admin, byOperator);
                 assertFields(byOperator, "outcome", "accepted");
             }
-            assertThat(changes.get(2).get("changes").get(0).get("ended").asText())
+            assertThat(changes.get(2).get("changes").get(0).get("ended").asString())
                     .isEqualTo("removed");
-            assertThat(changes.get(3).get("request").get("reason").asText()).isEqualTo("audit log test");
+            assertThat(changes.get(3).get("request").get("reason").asString()).isEqualTo("audit log test");
 
-            JsonNode staleTerm =
-                    audit.await("refusal", line -> line.path("reason").asText().equals("REQUEST_REJECTED"));
+            JsonNode staleTerm = audit.await(
+                    "refusal", line -> line.path("reason").asString().equals("REQUEST_REJECTED"));
             assertCaller("node/1", node, node1, staleTerm);
             assertFields(staleTerm, "method", "UpdateLeader", "outcome", "refused");
             assertFields(staleTerm, "message", "term: 2 (expected: > 3; the current term was won by node 1)");
@@ -254,10 +254,10 @@ class AuditIT {
                 audit.await("refusal", serial(node.credential()));
             }
             List<JsonNode> lines = audit.all().stream()
-                    .filter(line -> line.path("from").asText().equals(from))
+                    .filter(line -> line.path("from").asString().equals(from))
                     .toList();
             assertThat(lines)
-                    .extracting(line -> line.get("event").asText())
+                    .extracting(line -> line.get("event").asString())
                     .containsExactlyInAnyOrder("connection", "token", "change");
             assertThat(before).isEqualTo(1);
             for (JsonNode line : lines) {
@@ -292,7 +292,8 @@ class AuditIT {
             assertRefused(Status.Code.UNAUTHENTICATED, () -> stub(channel).registerNode(registration(3, 33)));
             JsonNode line = audit.await(
                     "refusal",
-                    serial(credential).and(found -> found.get("reason").asText().equals(reason)));
+                    serial(credential)
+                            .and(found -> found.get("reason").asString().equals(reason)));
             assertFields(line, "namespace", "alpha", "caller", ALPHA + "node/3", "from", address(channel), "token", "");
             assertFields(line, "method", "rollcall.v1.GatewayService/RegisterNode", "outcome", "refused");
         }
@@ -310,11 +311,11 @@ class AuditIT {
                     .isEqualTo(Status.Code.UNIMPLEMENTED);
 
             JsonNode denied =
-                    audit.await("refusal", line -> line.get("reason").asText().equals("NOT_PERMITTED"));
+                    audit.await("refusal", line -> line.get("reason").asString().equals("NOT_PERMITTED"));
             assertCaller("node/4", node, node4, denied);
             assertFields(denied, "method", "rollcall.v1.GatewayService/RegisterNode", "outcome", "refused");
             JsonNode unknown =
-                    audit.await("refusal", line -> line.get("reason").asText().equals("METHOD_UNKNOWN"));
+                    audit.await("refusal", line -> line.get("reason").asString().equals("METHOD_UNKNOWN"));
             assertFields(unknown, "caller", ALPHA + "node/4", "serial", hexSerial(node.credential()));
             assertFields(unknown, "from", address(node4), "method", "no.Such/Method", "outcome", "refused");
         }
@@ -344,27 +345,28 @@ class AuditIT {
         assertThat(admin.changePassword(ConsoleHttp.PASSWORD, newPassword)).isEqualTo(303);
         assertThat(audit.of("console-action")).hasSize(2).allSatisfy(line -> {
             assertFields(line, "caller", "console/admin", "method", "change-password", "outcome", "accepted");
-            assertThat(line.get("from").asText()).isIn("127.0.0.1", "[0:0:0:0:0:0:0:1]", "0:0:0:0:0:0:0:1");
+            assertThat(line.get("from").asString()).isIn("127.0.0.1", "[0:0:0:0:0:0:0:1]", "0:0:0:0:0:0:0:1");
         });
         assertThat(admin.signOut()).isEqualTo(303);
 
         audit.await("sign-out", _ -> true);
         List<JsonNode> signIns = audit.of("sign-in");
         assertThat(signIns)
-                .extracting(line -> line.path("caller").asText() + " "
-                        + line.get("outcome").asText() + " "
-                        + line.path("reason").asText())
+                .extracting(line -> line.path("caller").asString() + " "
+                        + line.get("outcome").asString() + " "
+                        + line.path("reason").asString())
                 .containsExactly(
                         "console/admin refused WRONG_PASSWORD", " refused WRONG_PASSWORD", "console/admin accepted ");
         assertThat(signIns)
-                .allSatisfy(line -> assertThat(line.get("from").asText()).isNotEmpty());
+                .allSatisfy(line -> assertThat(line.get("from").asString()).isNotEmpty());
     }
 
     @Test
     void startupAndOpenedNamespaces_areLogged() {
-        audit.await("namespace-opened", line -> line.path("namespace").asText().equals("beta"));
+        audit.await(
+                "namespace-opened", line -> line.path("namespace").asString().equals("beta"));
         assertThat(audit.all().subList(0, 4))
-                .extracting(line -> line.get("event").asText())
+                .extracting(line -> line.get("event").asString())
                 .containsExactly("gateway-started", "checkpoint", "namespace-opened", "namespace-opened");
         assertFields(
                 audit.of("gateway-started").getFirst(),

@@ -5,8 +5,6 @@ import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -24,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the ways to read the audit log: {@code rollcall-gateway audit export}, standard output and the Events page. */
 @Tag("etcd")
@@ -62,7 +62,7 @@ class AuditOutputIT {
             registerNode(gateway, 2);
             gateway.shutDown();
         }
-        String since = new AuditLines(data).of("change").get(1).get("time").asText();
+        String since = new AuditLines(data).of("change").get(1).get("time").asString();
         String export =
                 Script.output("rollcall-gateway audit export", data, "--namespace", "alpha", "--since=" + since);
         assertThat(export).contains(NodeCalls.address(2)).doesNotContain(NodeCalls.address(1));
@@ -124,8 +124,8 @@ class AuditOutputIT {
             JsonNode event = new ObjectMapper()
                     .readTree(admin.page("/api/v1/audit" + filter))
                     .at("/events/0");
-            assertThat(event.path("method").asText()).isEqualTo("RegisterNode");
-            String link = "/events/" + event.path("id").asText();
+            assertThat(event.path("method").asString()).isEqualTo("RegisterNode");
+            String link = "/events/" + event.path("id").asString();
             assertThat(admin.page("/events" + filter)).contains(link);
             assertThat(admin.page(link)).contains("spiffe://rollcall.dev/ns/alpha/node/1");
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests audit log retention while one node floods the log by registering in a loop. Other tenants must not lose any
@@ -108,20 +108,20 @@ class AuditRetentionIT {
                     .orElseThrow();
             assertThat(alarm).contains("alpha: the audit records of alpha exceed their share of audit-max-size");
             assertThat(audit.of("records-deleted"))
-                    .extracting(line -> line.get("chain").asText())
+                    .extracting(line -> line.get("chain").asString())
                     .containsOnly("alpha");
             assertThat(audit.of("console-action", line -> line.toString().contains("anna")))
                     .as("the flood does not displace the creation of an account")
-                    .extracting(line -> line.get("chain").asText())
+                    .extracting(line -> line.get("chain").asString())
                     .containsExactly("_accounts");
             List<JsonNode> betaChanges =
-                    audit.of("change", line -> line.get("namespace").asText().equals("beta"));
+                    audit.of("change", line -> line.get("namespace").asString().equals("beta"));
             assertThat(betaChanges)
-                    .extracting(line -> line.get("method").asText())
+                    .extracting(line -> line.get("method").asString())
                     .containsExactly("RegisterNode", "UpdateLeader");
             assertThat(audit.of(
                             "namespace-opened",
-                            line -> line.get("namespace").asText().equals("beta")))
+                            line -> line.get("namespace").asString().equals("beta")))
                     .hasSize(1);
             assertThat(Script.output("rollcall-gateway audit verify", gateway.dataDir()))
                     .containsPattern(
@@ -182,7 +182,7 @@ class AuditRetentionIT {
                     .isPositive();
             gateway.shutDown();
             List<JsonNode> lines =
-                    audit.of("change", line -> line.path("caller").asText().endsWith("/node/2"));
+                    audit.of("change", line -> line.path("caller").asString().endsWith("/node/2"));
             long summarized = audit.of("summary", line -> line.path("node").asInt() == 2).stream()
                     .mapToLong(line -> line.get("count").asLong())
                     .sum();

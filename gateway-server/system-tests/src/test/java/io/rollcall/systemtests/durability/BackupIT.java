@@ -156,7 +156,7 @@ class BackupIT {
             AuditLines log = new AuditLines(gateway.dataDir());
             assertThat(log.of("restored"))
                     .singleElement()
-                    .satisfies(record -> assertThat(record.path("backup_sha256").asText())
+                    .satisfies(record -> assertThat(record.path("backup_sha256").asString())
                             .isEqualTo(Hashing.sha256()
                                     .hashBytes(Files.readAllBytes(backup))
                                     .toString()));

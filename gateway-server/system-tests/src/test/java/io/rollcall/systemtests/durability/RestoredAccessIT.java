@@ -4,8 +4,6 @@ import static io.rollcall.systemtests.harness.BackupCommands.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import io.rollcall.devcerts.NodeRange;
@@ -46,6 +44,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Takes access away in every way after a backup, restores that backup, and tries each credential. */
 @Tag("e2e")
@@ -129,7 +129,7 @@ class RestoredAccessIT {
                     .contains("were deleted after the backup", "\n  namespace gone\n  team ml\n")
                     .doesNotContain("may be valid again", "may therefore");
             assertThat(api("GET", "/security", Map.of()).path("credentials"))
-                    .filteredOn(ca -> ca.path("namespace").asText().equals("beta"))
+                    .filteredOn(ca -> ca.path("namespace").asString().equals("beta"))
                     .as("the CAs of beta, which has got another one after the backup")
                     .singleElement()
                     .asString()
@@ -315,7 +315,7 @@ class RestoredAccessIT {
         String secret = api(
                         "POST", "/api-tokens", Map.of("name", name, "role", "viewer", "namespaces", List.of(namespace)))
                 .path("secret")
-                .asText();
+                .asString();
         return () -> new ConsoleHttp(gateway)
                         .get("/api/v1/namespaces", BodyHandlers.discarding(), "Authorization", "Bearer " + secret)
                         .statusCode()
@@ -325,7 +325,7 @@ class RestoredAccessIT {
     /** Creates an account that can view the namespaces, and returns whether it can still view {@code tried}. */
     private Callable<Boolean> account(String user, String tried, String... namespaces) throws Exception {
         JsonNode added = api("POST", "/accounts", Map.of("user", user, "role", "viewer", "namespaces", namespaces));
-        new ConsoleHttp(gateway).signIn(user, added.path("secret").asText());
+        new ConsoleHttp(gateway).signIn(user, added.path("secret").asString());
         return () -> canView(user, tried);
     }
 

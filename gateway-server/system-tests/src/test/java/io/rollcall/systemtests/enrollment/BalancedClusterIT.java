@@ -148,7 +148,7 @@ class BalancedClusterIT {
         cluster.signIn(); // The unfit gateway may have handled the first sign-in.
         AuditLines audit = new AuditLines(cluster.second.gateway().dataDir());
         for (String kind : List.of("enrollment", "connection", "sign-in")) {
-            audit.await(kind, record -> record.path("from").asText().startsWith("127.0.0.1"));
+            audit.await(kind, record -> record.path("from").asString().startsWith("127.0.0.1"));
         }
         assertThat(audit.text()).doesNotContain("\"from\":\"" + BalancedCluster.BALANCER);
     }

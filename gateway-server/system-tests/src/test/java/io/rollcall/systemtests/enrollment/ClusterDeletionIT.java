@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
@@ -28,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Deletes namespaces in a gateway cluster. The first gateway owns all namespaces until it stops. */
 @Tag("e2e")
@@ -162,7 +162,7 @@ class ClusterDeletionIT {
                 String revision = new ObjectMapper()
                         .readTree(etcd.ctl("get", "x", "-w", "json"))
                         .at("/header/revision")
-                        .asText();
+                        .asString();
                 etcd.ctl("compact", revision);
                 relay.closeConnections();
             } finally {

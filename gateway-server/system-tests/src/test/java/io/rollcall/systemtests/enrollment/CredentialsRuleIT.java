@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.NodeDescription;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** Runs the tables of client-cases.txt on how a program obtains its credentials, with the Java client and the CLI. */
 @Tag("e2e")

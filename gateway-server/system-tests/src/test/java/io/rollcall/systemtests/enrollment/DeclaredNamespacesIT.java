@@ -2,10 +2,6 @@ package io.rollcall.systemtests.enrollment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Maps;
 import io.rollcall.server.base.config.KubernetesRule;
@@ -40,6 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Tests {@code namespace apply} with managed namespaces, and the defaults of both kinds of namespace. */
 @Tag("e2e")
@@ -105,8 +105,8 @@ class DeclaredNamespacesIT {
     private static String timeouts(String name) throws IOException {
         JsonNode settings =
                 cli.ok("namespace show --json " + name).json().getFirst().findPath("settings");
-        return settings.path("heartbeat-interval").asText() + " "
-                + settings.path("node-timeout").asText();
+        return settings.path("heartbeat-interval").asString() + " "
+                + settings.path("node-timeout").asString();
     }
 
     @Test
@@ -139,7 +139,7 @@ class DeclaredNamespacesIT {
                 .map(name -> "{'name': '" + name + "', 'document': {}}")
                 .collect(Collectors.joining(",", "{'namespaces': [", "]}"));
 
-        String token = JSON.readTree(team.adminFile().toFile()).get("token").asText();
+        String token = JSON.readTree(team.adminFile().toFile()).get("token").asString();
         ApiClient api = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), token);
 
         assertThat(api.ok("POST /compare-namespaces", documents).get("unchanged"))

@@ -2,7 +2,6 @@ package io.rollcall.systemtests.enrollment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests what {@code namespace apply} does with a key that has been deleted from the file. */
 @Tag("e2e")
@@ -131,6 +131,6 @@ class DeletedLinesIT {
                             .status())
                     .isEqualTo(400);
         }
-        assertThat(settings().path("quota-nodes").asText()).isEqualTo("7");
+        assertThat(settings().path("quota-nodes").asString()).isEqualTo("7");
     }
 }

@@ -48,7 +48,7 @@ record DeletionAdmin(ConsoleHttp console, ApiClient api) {
         return api.ok("GET /namespaces")
                 .get("unserved")
                 .valueStream()
-                .map(row -> row.get("name").asText() + " " + row.get("cause").asText())
+                .map(row -> row.get("name").asString() + " " + row.get("cause").asString())
                 .toList();
     }
 }

@@ -4,8 +4,6 @@ import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.cli.Main;
 import io.rollcall.client.xds.GatewayXdsCredentials;
 import io.rollcall.issuer.CertificateAuthority;
@@ -53,6 +51,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the messages and exit codes of {@code rollcall enroll}, and the other commands on an enrolled directory. */
 @ExtendWith(GrpcLogLevel.class)
@@ -151,7 +151,7 @@ class EnrollCommandIT {
         run(OK, "enroll", token.format());
         JsonNode server =
                 new ObjectMapper().readTree(run(OK, "xds", "bootstrap")).at("/xds_servers/0");
-        assertThat(server.get("server_uri").asText()).isEqualTo(gateway.target());
+        assertThat(server.get("server_uri").asString()).isEqualTo(gateway.target());
         Path issued = EnrolledFiles.current(node);
         EnrolledFiles.expire(node);
 

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import com.google.common.collect.ObjectArrays;
 import io.rollcall.cli.Main;
@@ -54,6 +51,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs gateways from the files that {@code rollcall-gateway init} writes. */
 @Tag("e2e")
@@ -222,7 +222,7 @@ class InitIT {
 
             setPublicAddresses(gateway, "localhost:1, localhost");
             gateway.awaitLogged("alarm cleared (was: the changed configuration file");
-            assertThat(node.renew(gateway, "node/1").body().at("/targets/0").asText())
+            assertThat(node.renew(gateway, "node/1").body().at("/targets/0").asString())
                     .isEqualTo("localhost:1");
         }
     }
@@ -256,7 +256,7 @@ class InitIT {
             rollcall(gateway, "namespace", "list");
             run("enroll", running.token(namespace, 1).format(), "--credentials=" + dir.resolve("late"));
             assertThat(node.renew(gateway, "node/1").field("gateway_ca"))
-                    .isEqualTo(admin.path("ca").asText() + next.certificatePem());
+                    .isEqualTo(admin.path("ca").asString() + next.certificatePem());
             gateway.awaitLogged("alarm cleared (was: the new server certificate");
             Files.writeString(dir.resolve("a/gateway/ca.pem"), next.certificatePem());
             ConsoleHttp.certificate(gateway).verify(next.certificate().getPublicKey());
@@ -376,7 +376,7 @@ class InitIT {
         OwnerOnly.createFile(file);
         Files.writeString(
                 file,
-                admin.<ObjectNode>deepCopy().put("url", gateway.consoleUrl()).toString());
+                ((ObjectNode) admin.deepCopy()).put("url", gateway.consoleUrl()).toString());
         return run(ObjectArrays.concat(arguments, "--admin=" + file));
     }
 
@@ -395,12 +395,12 @@ class InitIT {
                         "/api/v1/api-tokens",
                         HttpResponse.BodyHandlers.ofString(),
                         "Authorization",
-                        "Bearer " + admin.path("token").asText());
+                        "Bearer " + admin.path("token").asString());
     }
 
     private void revokeAdminToken(InProcessGateway gateway) throws Exception {
-        String name =
-                "admin-" + new AdminToken(admin.path("token").asText()).sha256().substring(0, 8);
+        String name = "admin-"
+                + new AdminToken(admin.path("token").asString()).sha256().substring(0, 8);
         assertThat(listTokens(gateway).body()).contains(name);
         ConsoleHttp console = new ConsoleHttp(gateway);
         console.signIn("admin", gateway.consolePassword());

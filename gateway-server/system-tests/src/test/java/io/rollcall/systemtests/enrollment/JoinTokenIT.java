@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.Pem;
@@ -59,6 +58,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Enrolls keys with join tokens over the real enrollment port. */
 @Tag("etcd")
@@ -106,7 +106,7 @@ class JoinTokenIT {
         assertThat(KeyFingerprint.of(
                         PemText.certificate(reply.field("gateway_ca")).getPublicKey()))
                 .isEqualTo(token.pin());
-        assertThat(reply.body().get("targets").get(0).asText()).isEqualTo(gateway.target());
+        assertThat(reply.body().get("targets").get(0).asString()).isEqualTo(gateway.target());
         assertThat(token.addresses()).map(HostPort::toString).containsExactly(gateway.enrollAddress());
         assertThat(reply.body().get("renew_after").asLong()).isBetween(38_880L, 47_520L);
         try (MemberChannel node = reply.connect(gateway)) {
@@ -139,10 +139,10 @@ class JoinTokenIT {
                 .contains("already used 2 times, last by node/1", "--node-ids 0-9 --uses 2'", "--node-id ID");
         assertThat(first.enroll(gateway, token).identity()).isEqualTo("node/0");
         JsonNode record = new AuditLines(gateway.dataDir())
-                .await("enrollment", line -> line.path("key").asText().equals(late.fingerprint()));
-        assertThat(record.path("used_by_key").asText()).isEqualTo(second.fingerprint());
-        assertThat(record.path("join_token_by").asText()).isEqualTo("admin");
-        assertThat(record.path("namespace").asText()).isEqualTo(namespace);
+                .await("enrollment", line -> line.path("key").asString().equals(late.fingerprint()));
+        assertThat(record.path("used_by_key").asString()).isEqualTo(second.fingerprint());
+        assertThat(record.path("join_token_by").asString()).isEqualTo("admin");
+        assertThat(record.path("namespace").asString()).isEqualTo(namespace);
     }
 
     @Test
@@ -301,8 +301,9 @@ class JoinTokenIT {
         assertThat(renewals).map(Reply::body).containsOnly(renewals.getFirst().body());
         assertThat(renewals.getFirst().error()).isEqualTo("not_enrolled");
         AuditLines audit = new AuditLines(gateway.dataDir());
-        Predicate<JsonNode> byKey = line -> line.path("key").asText().equals(key.fingerprint());
-        audit.await("enrollment", byKey.and(line -> line.path("reason").asText().equals("NOT_ENROLLED")));
+        Predicate<JsonNode> byKey = line -> line.path("key").asString().equals(key.fingerprint());
+        audit.await(
+                "enrollment", byKey.and(line -> line.path("reason").asString().equals("NOT_ENROLLED")));
         assertThat(audit.of("enrollment", byKey))
                 .hasSize(3)
                 .noneMatch(line -> line.toString().contains(namespace));
@@ -442,7 +443,9 @@ class JoinTokenIT {
         assertThat(old.renew(gateway, "reader/prometheus").error()).isEqualTo("key_replaced");
         assertThat(old.enroll(gateway, first).error()).isEqualTo("key_replaced");
         new AuditLines(gateway.dataDir())
-                .await("enrollment", line -> line.path("replaced_key").asText().equals(old.fingerprint()));
+                .await(
+                        "enrollment",
+                        line -> line.path("replaced_key").asString().equals(old.fingerprint()));
     }
 
     @Test

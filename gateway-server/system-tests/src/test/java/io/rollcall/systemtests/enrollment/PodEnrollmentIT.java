@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.issuer.CertificateAuthority;
@@ -52,6 +51,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Enrolls the pods of the StatefulSet {@code web} as nodes 10 to 12, with tokens that the test signs. */
 @Tag("etcd")
@@ -129,7 +129,7 @@ class PodEnrollmentIT {
 
     private List<JsonNode> tenantsRecords() {
         return new AuditLines(gateway.dataDir())
-                .of("enrollment", line -> line.path("namespace").asText().equals(namespace));
+                .of("enrollment", line -> line.path("namespace").asString().equals(namespace));
     }
 
     @Test
@@ -188,7 +188,7 @@ class PodEnrollmentIT {
 
         assertThat(send(key, token("web-0", "a", 0)).identity()).isEqualTo("node/10");
         assertThat(tenantsRecords())
-                .extracting(line -> line.path("pod").asText())
+                .extracting(line -> line.path("pod").asString())
                 .containsExactly("web-0");
     }
 
@@ -285,8 +285,8 @@ class PodEnrollmentIT {
         assertThat(send(former, token("web-0", "a", 90)).identity()).isEqualTo("node/10");
 
         assertThat(send(current, token("web-0", "b", 60)).identity()).isEqualTo("node/10");
-        assertThat(tenantsRecords().get(1).path("key").asText()).isEqualTo(current.fingerprint());
-        assertThat(tenantsRecords().get(1).path("replaced_key").asText()).isEqualTo(former.fingerprint());
+        assertThat(tenantsRecords().get(1).path("key").asString()).isEqualTo(current.fingerprint());
+        assertThat(tenantsRecords().get(1).path("replaced_key").asString()).isEqualTo(former.fingerprint());
         assertRefused(former, token("web-0", "a", 70), "belongs to a deleted pod");
         assertRefused(newKey(), token("web-0", "a", 60), "belongs to a deleted pod");
 

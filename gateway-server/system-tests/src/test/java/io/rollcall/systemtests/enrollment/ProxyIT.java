@@ -2,7 +2,6 @@ package io.rollcall.systemtests.enrollment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.internal.enrollment.Enrollment;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the command line behind tinyproxy. Only the proxy resolves the gateway's name to the right address. */
 @Tag("long")

@@ -206,7 +206,7 @@ class RolloutIT {
                 MemberChannel neighbor = enroll(admin.newNamespace()).connect(gateway)) {
             assertThat(report(neighbor, current)).isNotEmpty();
             assertThat(report(node, own.field("version")))
-                    .containsExactly(own.body().at("/enroll_addresses/0").asText());
+                    .containsExactly(own.body().at("/enroll_addresses/0").asString());
             assertThat(outdated()).containsExactly("node/1", "node/2");
 
             assertThat(report(node, current)).isEmpty();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.protocol.JoinToken;
 import io.rollcall.server.testing.Checkout;
@@ -41,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Runs a team's throwaway clusters against a gateway process, in real time (E7). */
 @Tag("long")
@@ -215,7 +215,7 @@ class TeamExperimentsIT {
     private String useName(String name) throws Exception {
         api.ok("POST /namespaces", "{'name': '" + name + "', 'document': {'delete-when-idle': '15s'}}");
         JsonNode created = api.ok("POST /namespaces/" + name + "/join-tokens", "{}");
-        JoinToken token = JoinToken.parse(created.get("token").asText());
+        JoinToken token = JoinToken.parse(created.get("token").asString());
         EnrollmentClient.Reply credentials = new EnrollmentClient(name).enroll(gateway, token);
         try (MemberChannel node = credentials.connect(gateway)) {
             NodeCalls.register(node, 1, 1);
@@ -246,7 +246,7 @@ class TeamExperimentsIT {
 
     /** Returns the team's namespaces, including those that are being deleted. */
     private List<String> namespaces() throws Exception {
-        return api.ok("GET /namespaces").findValuesAsText("name").stream()
+        return api.ok("GET /namespaces").findValuesAsString("name").stream()
                 .filter(name -> name.startsWith("ml-"))
                 .toList();
     }

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.enrollment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.Futures;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.admin.ApiClient;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Manages teams and their namespaces through the command line and the API. */
 @Tag("e2e")
@@ -59,7 +59,7 @@ class TeamsIT {
         return central.ok(
                         "POST /api-tokens", "{'name': '%s', 'role': '%s', 'teams': ['%s']}".formatted(name, role, team))
                 .get("secret")
-                .asText();
+                .asString();
     }
 
     private AdminCli cli(RunningGateway gateway, String role) throws Exception {
@@ -224,7 +224,7 @@ class TeamsIT {
             assertThat(result(creation(old, "ml-b").call())).isEqualTo("team_full");
             assertThat(result(admin.send("DELETE /teams/ml", ""))).isEqualTo("team_not_empty");
             assertThat(result(admin.send("POST /teams", "{'name': 'shop'}"))).isEqualTo("prefix_in_use");
-            assertThat(old.ok("GET /teams/ml").at("/deletions/0/by").asText()).endsWith("ci");
+            assertThat(old.ok("GET /teams/ml").at("/deletions/0/by").asString()).endsWith("ci");
             old.ok("DELETE /namespaces/ml-a", "{'confirm': 'ml-a', 'reason': 'old secret'}");
 
             admin.ok("DELETE /teams/ml");
@@ -234,7 +234,7 @@ class TeamsIT {
             next.ok("POST /namespaces", "{'name': 'ml-a'}");
 
             JsonNode shown = next.ok("GET /teams/ml");
-            assertThat(shown.get("namespaces")).map(JsonNode::asText).containsExactly("ml-a");
+            assertThat(shown.get("namespaces")).map(JsonNode::asString).containsExactly("ml-a");
             assertThat(shown.get("deletions")).isEmpty();
             assertThat(shown.get("roles")).hasSize(1);
             assertThat(central(second).ok("GET /audit").toString()).contains("old secret");
@@ -269,7 +269,7 @@ class TeamsIT {
         try (InProcessGateway gateway = gateway("a").nodes(configured).start()) {
             JsonNode lists = central(gateway).ok("GET /namespaces");
 
-            assertThat(lists.get("namespaces").findValuesAsText("name"))
+            assertThat(lists.get("namespaces").findValuesAsString("name"))
                     .contains("other-file")
                     .doesNotContain("ml-file");
             assertThat(lists.toString()).contains("reserved for the team ml");
@@ -283,12 +283,12 @@ class TeamsIT {
 
     private static void awaitOwner(ApiClient api, String namespace, String team) {
         await().untilAsserted(() -> assertThat(
-                        api.ok("GET /namespaces/" + namespace).get("team").asText("none"))
+                        api.ok("GET /namespaces/" + namespace).get("team").asString("none"))
                 .isEqualTo(team));
     }
 
     private static String result(Response response) {
-        return response.status() < 300 ? "ok" : response.body().get("error").asText();
+        return response.status() < 300 ? "ok" : response.body().get("error").asString();
     }
 
     private static List<String> together(List<Callable<Response>> requests) throws Exception {

@@ -3,8 +3,6 @@ package io.rollcall.systemtests.frameworks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.ClusterStart;
@@ -47,6 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Ends a real process of every client and adapter in every way, and compares the results with the tables below.
@@ -130,8 +130,8 @@ class EndingsIT {
 
         JsonNode cluster = summary(run(program, Ending.EXCEPTION));
 
-        assertThat(cluster.get("health").asText()).isEqualTo("down");
-        assertThat(cluster.at("/not_ready/0/message").asText()).isEqualTo(program.failure());
+        assertThat(cluster.get("health").asString()).isEqualTo("down");
+        assertThat(cluster.at("/not_ready/0/message").asString()).isEqualTo(program.failure());
     }
 
     /** The node waits either for node 2 to create the cluster, or for node 2's cluster to admit it. */
@@ -165,7 +165,7 @@ class EndingsIT {
                             .as("%s", joiner.lines())
                             .extracting(Node::id)
                             .containsExactly(2);
-                    assertThat(summary(namespace).findValuesAsText("state")).doesNotContain("failed");
+                    assertThat(summary(namespace).findValuesAsString("state")).doesNotContain("failed");
                 }
             }
         }
@@ -199,15 +199,15 @@ class EndingsIT {
                 JsonNode cluster = summary(ended.get(i));
                 JsonNode node = cluster.at("/not_ready/0");
                 List<String> observed = List.of(
-                        node.path("state").asText("offline"),
-                        node.path("reason").asText("-").replace('_', ' '),
-                        cluster.get("health").asText(),
+                        node.path("state").asString("offline"),
+                        node.path("reason").asString("-").replace('_', ' '),
+                        cluster.get("health").asString(),
                         alerts(prometheus, ended.get(i)));
                 System.out.println("Observed: " + cell.row() + ", " + cell.ending() + ": " + observed);
                 softly.assertThat(observed)
                         .as("%s, %s", cell.row(), cell.ending())
                         .isEqualTo(outcomes.get(cell.outcome()));
-                softly.assertThat(node.path("message").asText())
+                softly.assertThat(node.path("message").asString())
                         .as("%s, %s", cell.row(), cell.ending())
                         .isEqualTo(
                                 cell.outcome().equals("reported")
@@ -252,14 +252,14 @@ class EndingsIT {
             run(program, ending, namespace);
             await(row + ", " + ending)
                     .untilAsserted(
-                            () -> assertThat(summary(namespace).get("health").asText())
+                            () -> assertThat(summary(namespace).get("health").asString())
                                     .isEqualTo(health));
             Files.deleteIfExists(namespace.dir.resolve("throw"));
             Files.delete(namespace.dir.resolve("end"));
 
             try (ChildProcess next = startServing(program, namespace)) {
                 await().untilAsserted(() -> assertThat(
-                                summary(namespace).get("health").asText())
+                                summary(namespace).get("health").asString())
                         .as("%s, %s: %s", row, ending, next.lines())
                         .isEqualTo("healthy"));
             }
@@ -347,11 +347,11 @@ class EndingsIT {
 
         try (ChildProcess member = startServing(program, namespace);
                 Prometheus prometheus = startPrometheus()) {
-            assertThat(summary(namespace).at("/issues/0/cause").asText()).isEqualTo("restart_loop");
+            assertThat(summary(namespace).at("/issues/0/cause").asString()).isEqualTo("restart_loop");
             awaitAlert(prometheus, namespace, "RollcallClusterDegraded");
 
             gateway.gateway().clock().stepWallClock(Duration.ofMinutes(3));
-            assertThat(summary(namespace).get("health").asText()).isEqualTo("healthy");
+            assertThat(summary(namespace).get("health").asString()).isEqualTo("healthy");
             assertThat(member.isAlive()).isTrue();
         }
     }
@@ -384,7 +384,7 @@ class EndingsIT {
 
     private static ManagedNamespace run(Program program, Ending ending, ManagedNamespace namespace) throws Exception {
         try (ChildProcess process = startServing(program, namespace)) {
-            assertThat(summary(namespace).get("health").asText()).isEqualTo("healthy");
+            assertThat(summary(namespace).get("health").asString()).isEqualTo("healthy");
             switch (ending) {
                 case NORMAL_END -> {
                     Files.createFile(namespace.dir.resolve("end"));
@@ -467,7 +467,7 @@ class EndingsIT {
 
     private static String alerts(Prometheus prometheus, ManagedNamespace namespace) throws Exception {
         String query = "ALERTS{alertstate='firing', namespace='" + namespace.name + "'}";
-        List<String> alerts = prometheus.query(query, Instant.now()).findValuesAsText("alertname");
+        List<String> alerts = prometheus.query(query, Instant.now()).findValuesAsString("alertname");
         return alerts.isEmpty() ? "none" : String.join(" ", alerts);
     }
 

@@ -8,8 +8,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.client.GatewayClient;
@@ -43,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The scenarios that every adapter must pass against a real gateway. A subclass adds those of its framework. */
 abstract class FrameworkScenarios {
@@ -335,10 +335,10 @@ abstract class FrameworkScenarios {
     /** Waits until the node has deregistered, and checks that it has reported an exception of the given type. */
     void assertReportsFailure(int id, Class<? extends Throwable> type, String health) {
         JsonNode cluster = summaryAfterTheEndOf(id);
-        assertThat(cluster.get("health").asText()).as("%s", cluster).isEqualTo(health);
+        assertThat(cluster.get("health").asString()).as("%s", cluster).isEqualTo(health);
         assertThat(cluster.get("not_ready")).singleElement().satisfies(node -> {
-            assertThat(node.path("reason").asText()).isEqualTo("reported_failure");
-            assertThat(node.path("message").asText()).isEqualTo(type.getName());
+            assertThat(node.path("reason").asString()).isEqualTo("reported_failure");
+            assertThat(node.path("message").asString()).isEqualTo(type.getName());
         });
     }
 

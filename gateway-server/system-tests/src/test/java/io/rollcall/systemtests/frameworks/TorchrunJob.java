@@ -3,7 +3,6 @@ package io.rollcall.systemtests.frameworks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.server.testing.Checkout;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.ObjectMapper;
 
 /** Real torchrun agents, whose workers run the training script of the Python client's tests. */
 public final class TorchrunJob implements AutoCloseable {

@@ -2,8 +2,6 @@ package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.cli.Main;
 import io.rollcall.server.admin.account.AdminToken;
 import java.io.IOException;
@@ -16,6 +14,8 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the administration commands of {@code rollcall} in the test's JVM. */
 public record AdminCli(Path adminFile) {

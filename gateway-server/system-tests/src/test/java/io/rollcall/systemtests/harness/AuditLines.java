@@ -1,7 +1,5 @@
 package io.rollcall.systemtests.harness;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.audit.AuditSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Reads the audit log in a gateway's data directory as lines of JSON, one for each record. The gateway may be running
@@ -62,7 +62,7 @@ public final class AuditLines {
     private List<JsonNode> after(int skipped, String event, Predicate<JsonNode> filter) {
         return all().stream()
                 .skip(skipped)
-                .filter(line -> line.path("event").asText().equals(event))
+                .filter(line -> line.path("event").asString().equals(event))
                 .filter(filter)
                 .toList();
     }
@@ -88,9 +88,11 @@ public final class AuditLines {
      */
     public String awaitRefusalOf(X509Certificate certificate) {
         String serial = certificate.getSerialNumber().toString(16);
-        return await("certificate-refused", line -> line.path("serial").asText().equals(serial))
+        return await(
+                        "certificate-refused",
+                        line -> line.path("serial").asString().equals(serial))
                 .path("reason")
-                .asText();
+                .asString();
     }
 
     /** Runs SQL statements on the audit log of a gateway with the embedded store. Each must change a row. */
@@ -109,8 +111,8 @@ public final class AuditLines {
     public boolean isOwnerOf(String namespace) {
         boolean isOpen = false;
         for (JsonNode record : all()) {
-            String event = record.path("event").asText();
-            boolean isAboutIt = record.path("namespace").asText().equals(namespace);
+            String event = record.path("event").asString();
+            boolean isAboutIt = record.path("namespace").asString().equals(namespace);
             if (isAboutIt && event.equals("namespace-opened")) {
                 isOpen = true;
             } else if ((isAboutIt && event.equals("namespace-closed")) || event.equals("gateway-started")) {

@@ -2,8 +2,6 @@ package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -40,6 +38,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Speaks the enrollment protocol with one key, independently of Rollcall's clients. Never retries. */
 public final class EnrollmentClient {
@@ -76,17 +76,17 @@ public final class EnrollmentClient {
     public record Reply(int status, JsonNode body, KeyPair key) {
         /** Returns the error code, or an empty string if the request succeeded. */
         public String error() {
-            return body.path("error").asText();
+            return body.path("error").asString();
         }
 
         public String message() {
-            return body.path("message").asText();
+            return body.path("message").asString();
         }
 
         /** Returns a field of a successful reply, and fails if the request was refused. */
         public String field(String name) {
             assertThat(status).as("the status of %s", message()).isEqualTo(200);
-            return body.get(name).asText();
+            return body.get(name).asString();
         }
 
         public String identity() {

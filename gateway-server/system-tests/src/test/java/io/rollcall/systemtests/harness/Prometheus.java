@@ -2,8 +2,6 @@ package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.testing.TestPorts;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real Prometheus server that scrapes its targets and evaluates its rules every second. */
 public final class Prometheus implements AutoCloseable {

@@ -71,9 +71,9 @@ class BalancerIT {
             assertThat(new AuditLines(gateway.dataDir())
                             .await(
                                     "connection",
-                                    line -> line.path("caller").asText().endsWith("/node/1"))
+                                    line -> line.path("caller").asString().endsWith("/node/1"))
                             .path("from")
-                            .asText())
+                            .asString())
                     .startsWith("127.0.0.1:");
         }
     }
@@ -96,7 +96,7 @@ class BalancerIT {
             assertThat(new AuditLines(gateway.dataDir())
                             .await("sign-in", _ -> true)
                             .path("from")
-                            .asText())
+                            .asString())
                     .isEqualTo("127.0.0.1");
         }
     }

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests that a real Prometheus, configured as in docs/guides/service-discovery.md, discovers and scrapes nodes.
@@ -140,7 +140,7 @@ class PrometheusIT {
     private static Map<String, String> up(Prometheus prometheus) throws IOException, InterruptedException {
         Map<String, String> up = new TreeMap<>();
         for (JsonNode series : prometheus.query("up{namespace=\"alpha\"}", Instant.now())) {
-            up.put(series.at("/metric/node").asText(), series.at("/value/1").asText());
+            up.put(series.at("/metric/node").asString(), series.at("/value/1").asString());
         }
         return up;
     }

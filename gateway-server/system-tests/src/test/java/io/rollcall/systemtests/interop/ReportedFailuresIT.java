@@ -3,8 +3,6 @@ package io.rollcall.systemtests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.ClusterStart;
 import io.rollcall.client.ClusterWatch;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the failures that the Java client reports without ending its process. EndingsIT tests the others. */
 @Tag("e2e")
@@ -115,8 +115,8 @@ class ReportedFailuresIT {
     /** Returns the health, and the message of the first node that is not ready. */
     private String describeCluster() {
         JsonNode cluster = new ObjectMapper().valueToTree(HealthCalls.summary(second));
-        return cluster.get("health").asText() + " "
-                + cluster.at("/not_ready/0/message").asText();
+        return cluster.get("health").asString() + " "
+                + cluster.at("/not_ready/0/message").asString();
     }
 
     private GatewayClient client(int id) {

@@ -2,7 +2,6 @@ package io.rollcall.systemtests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.app.command.Main;
 import io.rollcall.server.base.config.Setting;
@@ -29,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Gives each setting that names a secret's file the secret itself, and searches all output for it. */
 @Tag("e2e")

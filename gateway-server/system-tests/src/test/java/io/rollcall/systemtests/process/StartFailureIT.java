@@ -73,7 +73,7 @@ class StartFailureIT {
 
     private List<String> auditEvents() {
         return new AuditLines(dir.resolve("data"))
-                .all().stream().map(line -> line.get("event").asText()).toList();
+                .all().stream().map(line -> line.get("event").asString()).toList();
     }
 
     private void assertStarts() throws IOException {

@@ -1,7 +1,5 @@
 package io.rollcall.systemtests.release;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.server.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * Lists the names that the help texts, the references and the API descriptions contain. Other tests keep each of those
@@ -130,7 +130,7 @@ final class DocumentedSurface {
                         for (JsonNode parameter : operation.path("parameters")) {
                             add(
                                     "parameter",
-                                    resolve(document, parameter).get("name").asText(),
+                                    resolve(document, parameter).get("name").asString(),
                                     route);
                         }
                         addFields(document, body(document, operation.path("requestBody")), "request field", route, "");
@@ -162,7 +162,7 @@ final class DocumentedSurface {
     }
 
     private static JsonNode resolve(JsonNode document, JsonNode node) {
-        return node.has("$ref") ? document.at(node.get("$ref").asText().substring(1)) : node;
+        return node.has("$ref") ? document.at(node.get("$ref").asString().substring(1)) : node;
     }
 
     private void addProtocol() throws IOException {

@@ -4,7 +4,6 @@ import static io.rollcall.systemtests.release.TwoBuilds.NEW;
 import static io.rollcall.systemtests.release.TwoBuilds.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.StorageFormat;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.release.TwoBuilds.Host;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Upgrades two gateways on etcd from a release while that release's nodes keep running. The procedure depends on

@@ -2,8 +2,6 @@ package io.rollcall.systemtests.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -13,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Lists the fields that the commands print with {@code --json}, by running them against a gateway. */
 final class JsonOutput {
@@ -48,14 +48,14 @@ final class JsonOutput {
         asAdmin("namespace apply", "-f " + file);
         asAdmin("api-token create", "job --namespace ml-a --output " + dir.resolve("job.json"));
         String token =
-                asAdmin("join-token create", "ml-a --uses 3").path("token").asText();
+                asAdmin("join-token create", "ml-a --uses 3").path("token").asString();
         asNode("enroll", token, "node");
         asNode("enroll", token, "other");
         asNode(
                 "enroll",
                 asAdmin("join-token create", "ml-a --operator ana")
                         .path("token")
-                        .asText(),
+                        .asString(),
                 "operator");
 
         try (ChildProcess node =

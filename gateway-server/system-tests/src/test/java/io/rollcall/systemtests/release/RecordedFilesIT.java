@@ -2,7 +2,6 @@ package io.rollcall.systemtests.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.rollcall.client.EpochFile;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.app.init.Installation;
@@ -94,7 +93,7 @@ class RecordedFilesIT {
             case "JWT", "MASTER KEY" -> read(secrets.resolve(file)).strip();
             default ->
                 file.equals("admin.json")
-                        ? new String(JsonStringEncoder.getInstance().quoteAsString(read(secrets.resolve("ca.pem"))))
+                        ? read(secrets.resolve("ca.pem")).replace("\n", "\\n")
                         : RecordedFiles.pemBlock(read(secrets.resolve(file)), placeholder);
         });
     }

@@ -2,8 +2,6 @@ package io.rollcall.systemtests.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestCrls;
@@ -23,6 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Runs a gateway and the command line on the files that users of each release may have written. {@link RecordedFilesIT}
@@ -61,7 +61,7 @@ class ReleasedFilesIT {
             for (JsonNode expected :
                     JSON.readTree(fixtures.resolve("namespaces.json").toFile())) {
                 JsonNode shown = admin.ok(
-                                "namespace show --json " + expected.path("name").asText())
+                                "namespace show --json " + expected.path("name").asString())
                         .json()
                         .getFirst();
                 assertThat(StoredFixtures.lost(expected, shown)).as("%s", shown).isEmpty();

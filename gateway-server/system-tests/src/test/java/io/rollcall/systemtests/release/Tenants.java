@@ -3,11 +3,6 @@ package io.rollcall.systemtests.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.StoredFixtures;
@@ -26,6 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What the users of the old release have set up, and their running nodes. The old programs write every file.
@@ -76,11 +76,11 @@ final class Tenants {
         this.builds = builds;
         admin = new AdminCli(builds.path("config/admin.json"));
         JsonNode file = new ObjectMapper().readTree(admin.adminFile().toFile());
-        consoleUrl = file.get("url").asText();
+        consoleUrl = file.get("url").asString();
         http = HttpClient.newBuilder()
                 .sslContext(ConsoleHttp.trusting(builds.path("config/ca.pem")))
                 .build();
-        api = new ApiClient(http, consoleUrl, file.get("token").asText());
+        api = new ApiClient(http, consoleUrl, file.get("token").asString());
 
         ChildProcess crashing = startLab();
         createTeam();
@@ -104,7 +104,7 @@ final class Tenants {
         eventually(() -> admin.ok("node remove lab 1 --yes")); // This is refused until the lease has expired.
         eventually(() -> assertThat(api.ok("GET /namespaces/lab/incidents")
                         .at("/incidents/0/end")
-                        .isTextual())
+                        .isString())
                 .isTrue());
         admin.ok("cluster mute lab --for 1h --reason upgrade");
     }
@@ -116,7 +116,7 @@ final class Tenants {
         admin.ok("api-token create leaked --namespace ml-web --output " + builds.path("leaked.json"));
         admin.ok("api-token revoke leaked --yes");
         JsonNode account = api.ok("POST /accounts", "{'user': 'anna', 'role': 'operator', 'teams': ['ml']}");
-        assertThat(signIn(account.get("secret").asText())).isEqualTo(303);
+        assertThat(signIn(account.get("secret").asString())).isEqualTo(303);
 
         usedToken = createToken("ml-web --uses 3");
         usableToken = createToken("ml-web --uses 2 --node-ids 7-9");
@@ -190,7 +190,7 @@ final class Tenants {
             JsonNode response = api.ok("GET " + path);
             if (response.get("incidents") instanceof ArrayNode periods) {
                 // Each restart adds a period in which no gateway was running.
-                periods.removeIf(period -> period.get("cause").asText().equals("not_observed"));
+                periods.removeIf(period -> period.get("cause").asString().equals("not_observed"));
             }
             state.set(path.replace('/', ' ').strip(), response);
         }
@@ -226,7 +226,7 @@ final class Tenants {
                     .filteredOn(node -> node.has("last_seen"))
                     .isNotEmpty()
                     .allMatch(node ->
-                            Instant.parse(node.get("last_seen").asText()).isAfter(start)));
+                            Instant.parse(node.get("last_seen").asString()).isAfter(start)));
         }
     }
 
@@ -255,7 +255,7 @@ final class Tenants {
                 .isEqualTo(4);
         AdminCli viewer = new AdminCli(builds.path("tenant.json"));
         assertThat(viewer.ok("namespace list --json").json())
-                .extracting(namespace -> namespace.path("name").asText())
+                .extracting(namespace -> namespace.path("name").asString())
                 .containsExactly("ml-web");
         assertThat(viewer.run("join-token create ml-web").exitCode()).isEqualTo(1);
     }

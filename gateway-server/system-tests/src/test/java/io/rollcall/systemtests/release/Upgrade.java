@@ -3,7 +3,6 @@ package io.rollcall.systemtests.release;
 import static io.rollcall.systemtests.release.TwoBuilds.NEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.release.TwoBuilds.Host;
 import io.rollcall.systemtests.release.TwoBuilds.Store;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The steps that the upgrades from a release share. {@code scripts/build-earlier-release} builds that release. */
 @Tag("e2e")

@@ -162,7 +162,7 @@ class ExpiryIT {
                         "node 3 stopped sending heartbeats<",
                         "\"Likely cause\">token expired<"));
         new AuditLines(gateway.dataDir())
-                .await("likely-cause", line -> line.path("message").asText().endsWith(failure));
+                .await("likely-cause", line -> line.path("message").asString().endsWith(failure));
         assertThat(admin.page("/events?namespace=alpha&node=1")).contains(failure);
         gateway.elapse(Duration.ofSeconds(10));
         gateway.awaitLogged("alpha: node " + failure);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
@@ -54,6 +53,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests how failed TLS handshakes are reported. The client, which is {@code openssl s_client} in most tests, must
@@ -200,16 +200,16 @@ class HandshakeFailuresIT {
         }
         String serial = refused.presented.certificate().getSerialNumber().toString(16);
         JsonNode line = audit.await(
-                "certificate-refused", event -> event.path("serial").asText().equals(serial));
-        assertThat(line.get("reason").asText()).as(line.toString()).isEqualTo(refused.reason);
-        assertThat(line.get("from").asText()).startsWith("127.0.0.1:");
-        assertThat(line.get("message").asText()).isNotBlank();
-        assertThat(line.get("subject").asText())
+                "certificate-refused", event -> event.path("serial").asString().equals(serial));
+        assertThat(line.get("reason").asString()).as(line.toString()).isEqualTo(refused.reason);
+        assertThat(line.get("from").asString()).startsWith("127.0.0.1:");
+        assertThat(line.get("message").asString()).isNotBlank();
+        assertThat(line.get("subject").asString())
                 .isEqualTo(refused.presented
                         .certificate()
                         .getSubjectX500Principal()
                         .getName());
-        assertThat(line.get("issuer").asText())
+        assertThat(line.get("issuer").asString())
                 .isEqualTo(
                         refused.presented.certificate().getIssuerX500Principal().getName());
         assertThat(line.has("namespace")).isFalse();
@@ -268,14 +268,14 @@ class HandshakeFailuresIT {
                 .isEmpty();
         awaitCount("CERTIFICATE_MISSING", before + 5);
         await().until(() -> missingCertificateEvents().size() == lines + 5);
-        assertThat(missingCertificateEvents().get(lines).get("message").asText())
+        assertThat(missingCertificateEvents().get(lines).get("message").asString())
                 .contains("Ed25519, or P-521 under TLS 1.3");
-        assertThat(missingCertificateEvents().get(lines).get("from").asText()).startsWith("127.0.0.1:");
+        assertThat(missingCertificateEvents().get(lines).get("from").asString()).startsWith("127.0.0.1:");
     }
 
     private static List<JsonNode> missingCertificateEvents() {
         return audit.of(
-                "certificate-refused", line -> line.get("reason").asText().equals("CERTIFICATE_MISSING"));
+                "certificate-refused", line -> line.get("reason").asString().equals("CERTIFICATE_MISSING"));
     }
 
     static List<Case> unreadableCertificates() throws Exception {
@@ -303,7 +303,7 @@ class HandshakeFailuresIT {
             assertHandshakeFails(FixedChainKeyManager.of(unreadable.presented), protocol);
         }
         awaitAtLeast(unreadable.reason, before + 2);
-        audit.await("certificate-refused", line -> line.get("reason").asText().equals(unreadable.reason));
+        audit.await("certificate-refused", line -> line.get("reason").asString().equals(unreadable.reason));
         assertLogged(unreadable.reason);
     }
 
@@ -322,7 +322,7 @@ class HandshakeFailuresIT {
             assertHandshakeFails(FixedChainKeyManager.of(caFirst, valid.certificate()), expected.getKey());
             awaitAtLeast(expected.getValue(), before + 1);
             audit.await(
-                    "certificate-refused", line -> line.get("reason").asText().equals(expected.getValue()));
+                    "certificate-refused", line -> line.get("reason").asString().equals(expected.getValue()));
         }
     }
 
@@ -350,7 +350,7 @@ class HandshakeFailuresIT {
         audit.await(
                 "connection",
                 line -> line.path("serial")
-                        .asText()
+                        .asString()
                         .equals(node.certificate().getSerialNumber().toString(16)));
     }
 
@@ -466,7 +466,7 @@ class HandshakeFailuresIT {
         failure.attempt.run();
         awaitCount(failure.reason, before + 1);
         assertLogged(failure.reason);
-        assertThat(audit.all()).noneMatch(line -> line.path("reason").asText().equals(failure.reason));
+        assertThat(audit.all()).noneMatch(line -> line.path("reason").asString().equals(failure.reason));
     }
 
     @Test

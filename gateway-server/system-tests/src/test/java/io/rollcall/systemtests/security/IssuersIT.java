@@ -3,7 +3,6 @@ package io.rollcall.systemtests.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests a running gateway with key sets and tokens in the formats that real token issuers use, such as Keycloak and
@@ -141,8 +141,8 @@ class IssuersIT {
             if (ignoredKeys > 0) {
                 JsonNode line = audit.await(
                         "configuration",
-                        event -> event.path("namespace").asText().equals(name));
-                assertThat(line.path("type").asText()).isEqualTo("key_set");
+                        event -> event.path("namespace").asString().equals(name));
+                assertThat(line.path("type").asString()).isEqualTo("key_set");
                 assertThat(line.path("ignored").asInt()).isEqualTo(ignoredKeys);
                 assertThat(line.path("reasons")).hasSize(ignoredKeys);
                 assertThat(gateway.log())

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.ClusterMember;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
@@ -51,6 +50,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Follows the guide for an issuer's ordinary tokens, with a real Keycloak and key stores from an intermediate CA. */
 @Tag("long")
@@ -206,6 +206,6 @@ class KeycloakTokensIT {
                 .readTree(
                         http.send(request, HttpResponse.BodyHandlers.ofString()).body())
                 .required("access_token")
-                .asText();
+                .asString();
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.rpc.RetryInfo;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -47,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Tests reloading the configuration, certificates and trust files of a running gateway. The gateway must apply valid
@@ -126,9 +126,9 @@ class ReloadIT {
 
     private static Set<String> reloadedSince(int before) {
         return auditedSince(before).stream()
-                .filter(line -> line.path("event").asText().equals("configuration"))
-                .map(line -> line.path("type").asText() + " "
-                        + line.path("namespace").asText())
+                .filter(line -> line.path("event").asString().equals("configuration"))
+                .map(line -> line.path("type").asString() + " "
+                        + line.path("namespace").asString())
                 .collect(Collectors.toSet());
     }
 
@@ -210,8 +210,8 @@ class ReloadIT {
         await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).contains(alarm.metricLine()));
         assertThat(console.page("/")).contains(alarm.message);
         JsonNode refused = awaitAuditEvent(alarm, "refused");
-        assertThat(refused.path("reason").asText()).isEqualTo("CONFIGURATION_INVALID");
-        assertThat(refused.path("message").asText()).contains(alarm.message);
+        assertThat(refused.path("reason").asString()).isEqualTo("CONFIGURATION_INVALID");
+        assertThat(refused.path("message").asString()).contains(alarm.message);
     }
 
     private void awaitAlarmCleared(ExpectedAlarm alarm) throws Exception {
@@ -225,9 +225,9 @@ class ReloadIT {
         return audit.awaitAfter(
                 auditLinesBefore,
                 "configuration",
-                line -> line.path("type").asText().equals(alarm.type)
-                        && line.path("namespace").asText("gateway").equals(alarm.namespace)
-                        && line.path("outcome").asText().equals(outcome));
+                line -> line.path("type").asString().equals(alarm.type)
+                        && line.path("namespace").asString("gateway").equals(alarm.namespace)
+                        && line.path("outcome").asString().equals(outcome));
     }
 
     @Test
@@ -241,7 +241,7 @@ class ReloadIT {
         audit.awaitAfter(
                 auditLinesBefore,
                 "configuration",
-                line -> line.path("type").asText().equals("certificate"));
+                line -> line.path("type").asString().equals("certificate"));
 
         await().untilAsserted(() -> assertThat(presentedSerials()).containsExactly(serial, serial));
         assertThat(refusal(files.alpha.node(3))).isEmpty();

@@ -331,7 +331,7 @@ class RemoteJwksIT {
         addSecondKey();
         // The audit event for the new key is written shortly after the key becomes active, so wait for the event.
         audit.awaitAfter(
-                earlier, "configuration", line -> line.path("type").asText().equals("token_keys"));
+                earlier, "configuration", line -> line.path("type").asString().equals("token_keys"));
         // The gateway runs one JWKS fetch at a time. Once one more fetch has completed, the audit events for all
         // earlier fetches must therefore exist.
         keyServer.awaitFetches(1);

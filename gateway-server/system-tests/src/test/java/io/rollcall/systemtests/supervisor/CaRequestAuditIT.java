@@ -3,7 +3,6 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Tests that the gateway records who has requested a supervised cluster's CA. */
 class CaRequestAuditIT {
@@ -47,9 +47,9 @@ class CaRequestAuditIT {
             List<JsonNode> records =
                     audit.of("change", line -> line.path("request").has("ca_request"));
             assertThat(records)
-                    .map(line -> line.at("/request/ca_request").asText())
+                    .map(line -> line.at("/request/ca_request").asString())
                     .containsExactly(hash("first"), hash(longest), hash(longest), hash("legacy"));
-            assertThat(records).allMatch(line -> line.path("caller").asText().endsWith("/alpha/node/2"));
+            assertThat(records).allMatch(line -> line.path("caller").asString().endsWith("/alpha/node/2"));
             assertThat(audit.text()).doesNotContain("k".repeat(100));
 
             ConsoleHttp console = new ConsoleHttp(gateway);

@@ -2,8 +2,6 @@ package io.rollcall.systemtests.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.BackupCommands;
@@ -20,6 +18,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A gateway process with default settings, a Prometheus with the shipped rules, and the processes of many clusters. */
 final class MonitoredFleet implements AutoCloseable {
@@ -170,7 +170,7 @@ final class MonitoredFleet implements AutoCloseable {
         assertThat(status.exitCode()).isEqualTo(health.equals("healthy") ? 0 : 6);
 
         JsonNode api = new ObjectMapper().readTree(console.page("/api/v1/namespaces/" + namespace));
-        assertThat(api.get("health").asText() + api.at("/nodes/ready") + api.get("expected"))
+        assertThat(api.get("health").asString() + api.at("/nodes/ready") + api.get("expected"))
                 .isEqualTo(health + ready + expected);
         assertThat(api.get("issues")).hasSize(issue.isEmpty() ? 0 : 1);
 
@@ -189,7 +189,7 @@ final class MonitoredFleet implements AutoCloseable {
 
     /** Returns one label of each series that a query yields. */
     List<String> query(String expression, String label) throws Exception {
-        return prometheus.query(expression, Instant.now()).findValuesAsText(label);
+        return prometheus.query(expression, Instant.now()).findValuesAsString(label);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
@@ -51,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs the supervisor in this JVM, with a shell script as the server, so that a test controls each check and position.
@@ -385,8 +385,8 @@ class RunCommandIT {
         assertThat(cli("status").out())
                 .contains("down, 0 of 1 ready", "node 1 reported a failure", "node 1 reports \"" + message);
         JsonNode node = cli("node list --json").json().getFirst();
-        assertThat(node.path("state").asText()).isEqualTo("failed");
-        return node.required("since").asText();
+        assertThat(node.path("state").asString()).isEqualTo("failed");
+        return node.required("since").asString();
     }
 
     @ParameterizedTest(name = "with a volume: {0}")

@@ -1,8 +1,6 @@
 package io.rollcall.server.admin.backend.events;
 
 import com.ethlo.time.ITU;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Strings;
 import com.google.common.primitives.Ints;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
@@ -17,7 +15,6 @@ import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.store.audit.AuditReader.ListedRecord;
 import io.rollcall.server.tenant.change.Creator;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +28,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts an audit record to the human-readable form that the console displays. */
 final class EventDescriber {
@@ -39,7 +39,6 @@ final class EventDescriber {
     /** The name of each field that holds the ID of a single node ends with one of these words. */
     private static final List<String> NODE_FIELD_ENDINGS = List.of("node", "leader", "conflict_with");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
     private static final Map<String, Kind> KINDS =
             Arrays.stream(Kind.values()).collect(Collectors.toMap(Kind::logName, kind -> kind));
@@ -64,8 +63,8 @@ final class EventDescriber {
      */
     static Map<String, Object> parse(ListedRecord record) {
         try {
-            return record.isIntact() ? JSON.readValue(record.text(), FIELDS) : Map.of();
-        } catch (IOException _) {
+            return record.isIntact() ? JsonMapper.shared().readValue(record.text(), FIELDS) : Map.of();
+        } catch (JacksonException _) {
             return Map.of();
         }
     }

@@ -115,8 +115,8 @@ final class NamespaceTimeline {
 
     private static Optional<Instant> timeOf(Change change) {
         return switch (change) {
-            case Change.NodeChanged(var node, _) -> Optional.of(node.statusSince());
-            case Change.LeaderChanged(_, var leader) -> Optional.of(leader.since());
+            case Change.NodeChanged(var node, var _) -> Optional.of(node.statusSince());
+            case Change.LeaderChanged(var _, var leader) -> Optional.of(leader.since());
             case Change.NodeRemoved _, Change.BootstrapChanged _ -> Optional.empty();
         };
     }

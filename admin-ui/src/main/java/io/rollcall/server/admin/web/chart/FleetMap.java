@@ -1,6 +1,5 @@
 package io.rollcall.server.admin.web.chart;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.admin.view.NodeCells.Cell;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The data from which {@code fleet.js} draws the fleet map, a grid with one cell per node. The data is sent as JSON.
@@ -36,7 +36,6 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
     static final int MAX_CELLS = 12_000;
     private static final int MAX_NAMES = 16;
     private static final int MAX_CHARACTERS = 12_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
      * One namespace's section of the map. {@code cells} holds its node states in the run-length encoding described
@@ -128,6 +127,6 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
     }
 
     public String json() {
-        return JSON.valueToTree(this).toString();
+        return JsonMapper.shared().valueToTree(this).toString();
     }
 }

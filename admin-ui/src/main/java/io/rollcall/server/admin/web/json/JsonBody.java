@@ -1,13 +1,5 @@
 package io.rollcall.server.admin.web.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Primitives;
 import io.javalin.http.BadRequestResponse;
@@ -20,7 +12,6 @@ import io.rollcall.admin.Schema;
 import io.rollcall.server.admin.web.MalformedRequests;
 import io.rollcall.server.admin.web.Reasons;
 import io.rollcall.text.InputText;
-import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +19,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Parses the bodies of requests. Parsing is strict, so that a misspelled field cannot silently select a default: unknown
@@ -41,12 +40,13 @@ public final class JsonBody {
 
     private static final int MAX_DEPTH = 16;
 
-    private static final JsonMapper JSON = ApiJson.mapper(JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxTokenCount(MAX_TOKENS)
-                    .maxNestingDepth(MAX_DEPTH)
+    private static final JsonMapper JSON = ApiJson.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(MAX_TOKENS)
+                            .maxNestingDepth(MAX_DEPTH)
+                            .build())
                     .build())
-            .build());
+            .build();
 
     private JsonBody() {}
 
@@ -77,8 +77,8 @@ public final class JsonBody {
         } catch (StreamConstraintsException _) {
             throw new BadRequestResponse("The body is too complex (expected: at most " + MAX_TOKENS + " JSON tokens on "
                     + MAX_DEPTH + " levels, and no overlong name or number).");
-        } catch (IOException e) {
-            JsonLocation at = e instanceof JsonProcessingException syntax ? syntax.getLocation() : null;
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
             throw new BadRequestResponse("The body is not valid JSON, or has a duplicate field"
                     + (at == null ? "." : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")."));
         }
@@ -88,7 +88,7 @@ public final class JsonBody {
     private static void check(JsonNode object, Class<?> type, String prefix) {
         List<Field> fields = Field.of(type);
         List<String> names = fields.stream().map(Field::name).toList();
-        object.fieldNames().forEachRemaining(name -> {
+        object.propertyNames().forEach(name -> {
             if (!names.contains(name)) {
                 String expected = names.isEmpty() ? "none" : String.join(", ", names);
                 throw invalid(prefix + name, "unknown field (expected: " + expected + ")");
@@ -109,7 +109,7 @@ public final class JsonBody {
     private static void checkValue(JsonNode value, Field field, String name) {
         Class<?> type = Primitives.wrap(field.component().getType());
         if (type == String.class) {
-            require(value.isTextual(), name, "a string");
+            require(value.isString(), name, "a string");
         } else if (type == Boolean.class) {
             require(value.isBoolean(), name, "true or false");
         } else if (Number.class.isAssignableFrom(type)) {
@@ -122,14 +122,11 @@ public final class JsonBody {
                     name,
                     "a whole number from " + bounds.min() + " to " + bounds.max());
         } else if (type == Map.class) {
-            require(
-                    value.isObject() && value.valueStream().allMatch(JsonNode::isTextual),
-                    name,
-                    "an object of strings");
+            require(value.isObject() && value.valueStream().allMatch(JsonNode::isString), name, "an object of strings");
         } else if (type != List.class) {
             require(value.isObject(), name, "an object");
         } else if (itemType(field) == String.class) {
-            require(value.isArray() && value.valueStream().allMatch(JsonNode::isTextual), name, "a list of strings");
+            require(value.isArray() && value.valueStream().allMatch(JsonNode::isString), name, "a list of strings");
         } else {
             require(value.isArray() && value.valueStream().allMatch(JsonNode::isObject), name, "a list of objects");
             value.forEach(item -> check(item, itemType(field), name + "."));

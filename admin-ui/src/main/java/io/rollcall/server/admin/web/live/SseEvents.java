@@ -1,14 +1,12 @@
 package io.rollcall.server.admin.web.live;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Formats server-sent events (WHATWG HTML §9.2). Each event has a name and one line of JSON data. */
 final class SseEvents {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The keep-alive message. It is an event instead of the usual SSE comment, because scripts cannot see comments. */
     static final String PING = format("ping", Map.of());
@@ -30,6 +28,6 @@ final class SseEvents {
     }
 
     private static String format(String name, Object data) {
-        return "event: " + name + "\ndata: " + JSON.valueToTree(data) + "\n\n";
+        return "event: " + name + "\ndata: " + JsonMapper.shared().valueToTree(data) + "\n\n";
     }
 }

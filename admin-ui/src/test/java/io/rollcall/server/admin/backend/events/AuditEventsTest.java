@@ -359,7 +359,7 @@ class AuditEventsTest extends AuditTrailFixture {
     @Test
     void controlCharacters_reachNeitherTheAuditLogNorTheConsole() throws Exception {
         trail.record(refusal("alpha", 1).with("message", "a\u001B\u007F\u009B\u2028\u202Eé"));
-        assertThat(log.all().getFirst().get("message").asText()).isEqualTo("a?????é");
+        assertThat(log.all().getFirst().get("message").asString()).isEqualTo("a?????é");
         assertThat(find(EventQuery.newest(1)).events().getFirst().message()).isEqualTo("a?????é");
     }
 

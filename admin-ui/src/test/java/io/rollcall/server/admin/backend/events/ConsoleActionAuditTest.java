@@ -3,7 +3,6 @@ package io.rollcall.server.admin.backend.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the audit records for console sign-ins and actions, and that an action fails if it cannot be logged. */
 class ConsoleActionAuditTest extends AuditTrailFixture {
@@ -31,15 +31,15 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
     private static String describe(JsonNode line) {
         return "%s %s %s %s %s%s %s"
                 .formatted(
-                        line.path("event").asText(),
-                        line.path("caller").asText("nobody"),
-                        line.path("from").asText(),
-                        line.path("method").asText("-"),
-                        line.path("details").asText("").isEmpty()
+                        line.path("event").asString(),
+                        line.path("caller").asString("nobody"),
+                        line.path("from").asString(),
+                        line.path("method").asString("-"),
+                        line.path("details").asString("").isEmpty()
                                 ? ""
-                                : line.path("details").asText() + " ",
-                        line.path("outcome").asText(),
-                        line.path("reason").asText("-"));
+                                : line.path("details").asString() + " ",
+                        line.path("outcome").asString(),
+                        line.path("reason").asString("-"));
     }
 
     private List<String> lines() throws IOException {
@@ -70,7 +70,7 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
         audit.signedIn(new Sender("oidc/4711", "anna", ADDRESS));
         log.flush();
         assertThat(lines()).containsExactly("sign-in console/oidc/4711 192.0.2.7 - accepted -");
-        assertThat(log.all().getFirst().path("display_name").asText()).isEqualTo("anna");
+        assertThat(log.all().getFirst().path("display_name").asString()).isEqualTo("anna");
     }
 
     @Test
@@ -96,7 +96,7 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
         List<JsonNode> all = log.all();
         assertThat(all)
                 .hasSize(2)
-                .allMatch(line -> line.path("namespace").asText().equals("alpha"));
+                .allMatch(line -> line.path("namespace").asString().equals("alpha"));
     }
 
     @Test
@@ -110,10 +110,10 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
         log.flush();
         assertThat(log.events()).filteredOn("sign-in"::equals).hasSize(11);
         assertThat(log.all())
-                .filteredOn(line -> line.get("event").asText().equals("summary"))
+                .filteredOn(line -> line.get("event").asString().equals("summary"))
                 .singleElement()
                 .satisfies(line -> {
-                    assertThat(line.get("summarized_event").asText()).isEqualTo("sign-in");
+                    assertThat(line.get("summarized_event").asString()).isEqualTo("sign-in");
                     assertThat(line.get("count").asInt()).isEqualTo(990);
                 });
     }
@@ -145,7 +145,7 @@ class ConsoleActionAuditTest extends AuditTrailFixture {
         audit.actionRefused(new Sender("anna", ADDRESS), change, RefusalReason.FORBIDDEN);
         audit.recordAction(new Sender("anna", ADDRESS), new UserAction("change-password", ""));
         assertThat(log.all())
-                .map(record -> record.get("chain").asText())
+                .map(record -> record.get("chain").asString())
                 .containsExactly("_accounts", "_accounts", "_gateway", "_gateway");
     }
 

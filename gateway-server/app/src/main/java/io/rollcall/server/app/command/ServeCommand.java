@@ -16,7 +16,6 @@ import io.rollcall.server.base.reload.HangUpSignal;
 import io.rollcall.server.base.system.HeapTrimmer;
 import io.rollcall.server.base.threads.Lifecycle;
 import io.rollcall.server.base.threads.OutOfMemory;
-import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.backup.Backups;
 import io.rollcall.server.tenant.namespace.DevelopmentStore;

@@ -1,6 +1,5 @@
 package io.rollcall.server.app.init;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.file.DurableFiles;
 import io.rollcall.file.OwnerGuard;
 import io.rollcall.issuer.Credential;
@@ -32,6 +31,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Describes a new installation, and generates its configuration and secrets.
@@ -215,6 +215,6 @@ public record Installation(Path directory, List<String> hosts, Ports ports, Stri
      * because a JSON string is also valid YAML.
      */
     private static String quoted(String value) {
-        return TextNode.valueOf(value).toString();
+        return StringNode.valueOf(value).toString();
     }
 }

@@ -2,8 +2,6 @@ package io.rollcall.server.app.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.admin.account.AdminToken;
@@ -28,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class InitCommandTest {
     private static final String HOST = "--dns-name=gateway.example.org";
@@ -66,9 +66,9 @@ class InitCommandTest {
                 .extracting(PublicAddress::host)
                 .containsExactly("2001:db8::1", "gateway.example.org");
         JsonNode admin = new ObjectMapper().readTree(dir.resolve("admin.json").toFile());
-        String token = admin.path("token").asText();
-        assertThat(admin.path("url").asText()).isEqualTo("https://[2001:db8::1]:8443");
-        assertThat(dir.resolve("ca.pem")).hasContent(admin.path("ca").asText());
+        String token = admin.path("token").asString();
+        assertThat(admin.path("url").asString()).isEqualTo("https://[2001:db8::1]:8443");
+        assertThat(dir.resolve("ca.pem")).hasContent(admin.path("ca").asString());
         assertThat(config.get(Setting.ADMIN_TOKEN_SHA256))
                 .hasValue(Hashing.sha256()
                         .hashString(token, StandardCharsets.UTF_8)
@@ -155,9 +155,9 @@ class InitCommandTest {
         assertThat(run("reset-admin-token").exit()).isZero();
 
         JsonNode admin = new ObjectMapper().readTree(file.toFile());
-        String hash = new AdminToken(admin.path("token").asText()).sha256();
+        String hash = new AdminToken(admin.path("token").asString()).sha256();
         assertThat(yaml).content().isEqualTo(before.replace(oldHash, hash)).isNotEqualTo(before);
-        assertThat(admin.path("url").asText()).isEqualTo("https://renamed.example.org:8443");
+        assertThat(admin.path("url").asString()).isEqualTo("https://renamed.example.org:8443");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(yaml)))
                 .isEqualTo("rw-r-----");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))

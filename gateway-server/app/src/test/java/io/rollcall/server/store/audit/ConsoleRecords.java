@@ -1,7 +1,5 @@
 package io.rollcall.server.store.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Reads the console's records from the audit log of a running gateway. */
 public record ConsoleRecords(Audit audit, Path dataDir) {
@@ -39,18 +39,18 @@ public record ConsoleRecords(Audit audit, Path dataDir) {
 
     private static Optional<String> describe(JsonNode record) {
         String name =
-                record.has("display_name") ? " (" + record.get("display_name").asText() + ")" : "";
-        String who = record.path("caller").asText().replaceFirst("^console/", "") + name + " from "
-                + record.path("from").asText();
-        String action = who + ": " + record.path("method").asText();
-        String reason = ": " + record.path("reason").asText();
-        return switch (record.path("event").asText() + " "
-                + record.path("outcome").asText()) {
+                record.has("display_name") ? " (" + record.get("display_name").asString() + ")" : "";
+        String who = record.path("caller").asString().replaceFirst("^console/", "") + name + " from "
+                + record.path("from").asString();
+        String action = who + ": " + record.path("method").asString();
+        String reason = ": " + record.path("reason").asString();
+        return switch (record.path("event").asString() + " "
+                + record.path("outcome").asString()) {
             case "sign-in accepted" -> Optional.of("signed in: " + who);
             case "sign-in refused" -> Optional.of("sign-in refused: " + who + reason);
             case "sign-out accepted" -> Optional.of("signed out: " + who);
             case "console-action accepted" ->
-                Optional.of(("action: " + action + " " + record.path("details").asText()).strip());
+                Optional.of(("action: " + action + " " + record.path("details").asString()).strip());
             case "console-action refused" -> Optional.of("action refused: " + action + reason);
             case "console-action unknown" -> Optional.of("action unconfirmed: " + action + reason);
             default -> Optional.empty();

@@ -176,11 +176,15 @@ public final class LastRefusals implements RegistryListener {
         tables.state = after;
         for (LogEntry entry : entries) {
             switch (entry.change()) {
-                case Change.NodeChanged(var node, _) when node.status() == NodeStatus.ACTIVE && before.node(node.id()).filter(node::differsOnlyInTiming).isEmpty() -> tables.passed(node.id(), Stage.REGISTRATION);
+                case Change.NodeChanged(var node, var _)
+                when node.status() == NodeStatus.ACTIVE
+                        && before.node(node.id())
+                                .filter(node::differsOnlyInTiming)
+                                .isEmpty() -> tables.passed(node.id(), Stage.REGISTRATION);
                 // Forget the refusals of a removed node. If a node recovers after a refusal, the only evidence may be
                 // that it has sent heartbeats since. Removing the node erases that evidence, so an old refusal would
                 // look like a current problem.
-                case Change.NodeRemoved(_, var node, _) -> tables.passed(node, Stage.REGISTRATION);
+                case Change.NodeRemoved(var _, var node, var _) -> tables.passed(node, Stage.REGISTRATION);
                 case Change.NodeChanged _, Change.LeaderChanged _, Change.BootstrapChanged _ -> {}
             }
         }

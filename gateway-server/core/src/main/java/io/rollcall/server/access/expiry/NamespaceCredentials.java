@@ -99,12 +99,14 @@ final class NamespaceCredentials {
         List<Lockout> lockouts = new ArrayList<>();
         for (LogEntry entry : entries) {
             switch (entry.change()) {
-                case Change.NodeRemoved(_, var node, _) -> {
+                case Change.NodeRemoved(var _, var node, var _) -> {
                     causes.remove(node);
                     closed.remove(node);
                 }
-                case Change.NodeChanged(var node, _) when node.status() == NodeStatus.ACTIVE -> causes.remove(node.id());
-                case Change.NodeChanged(var node, _) -> lockout(node, before, now).ifPresent(lockouts::add);
+                case Change.NodeChanged(var node, var _)
+                when node.status() == NodeStatus.ACTIVE -> causes.remove(node.id());
+                case Change.NodeChanged(var node, var _) ->
+                    lockout(node, before, now).ifPresent(lockouts::add);
                 case Change.LeaderChanged _, Change.BootstrapChanged _ -> {}
             }
         }
@@ -120,8 +122,11 @@ final class NamespaceCredentials {
         // Determine the cause only when the node stops being active. A credential that expires later did not make its
         // heartbeats stop.
         if (previous == NodeStatus.ACTIVE) {
-            Optional<LastRefusal> refusal = refusals.of(name, id).filter(LastRefusal::isLockout).findFirst();
-            latest(id, now).flatMap(use -> LikelyCause.of(use, refusal, tolerance(inactive), now)).ifPresent(cause -> causes.put(id, cause));
+            Optional<LastRefusal> refusal =
+                    refusals.of(name, id).filter(LastRefusal::isLockout).findFirst();
+            latest(id, now)
+                    .flatMap(use -> LikelyCause.of(use, refusal, tolerance(inactive), now))
+                    .ifPresent(cause -> causes.put(id, cause));
         }
         return likelyCause(id).map(cause -> new Lockout(name, inactive.status(), cause, List.of(id)));
     }

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.base.Throwables;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.HttpStatus;
+import io.javalin.json.JavalinJackson3;
+import io.rollcall.admin.ApiJson;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Network;
 import io.rollcall.server.base.config.GatewayConfig;
@@ -22,6 +24,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Configures Jetty to serve HTTPS for Javalin's routes. Requests pass through these stages:
@@ -61,6 +64,7 @@ public record HttpsServer(
      */
     public void configure(
             JavalinConfig config, int maxBodyBytes, CallerIdentifier callers, ClientLimits limits, Ticker ticker) {
+        config.jsonMapper(new JavalinJackson3(ApiJson.builder(new JsonFactory()).build(), false));
         config.startup.showJavalinBanner = false;
         config.startup.showOldJavalinVersionWarning = false;
         // Javalin's exception handlers receive only Exceptions, so an Error such as OutOfMemoryError needs its own

@@ -1,16 +1,15 @@
 package io.rollcall.server.access.https;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.rollcall.admin.ApiError;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Sends errors as JSON. An error's reason is the name of its HTTP status, such as {@code not_found}. */
 public final class Problem {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private Problem() {}
 
@@ -29,7 +28,8 @@ public final class Problem {
 
     /** Returns the JSON error body for a request that is refused before it reaches Javalin. */
     public static String toJson(HttpResponseException refusal) {
-        return JSON.valueToTree(of(HttpStatus.forStatus(refusal.getStatus()), String.valueOf(refusal.getMessage())))
+        return JsonMapper.shared()
+                .valueToTree(of(HttpStatus.forStatus(refusal.getStatus()), String.valueOf(refusal.getMessage())))
                 .toString();
     }
 

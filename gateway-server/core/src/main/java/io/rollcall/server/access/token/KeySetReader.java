@@ -1,11 +1,5 @@
 package io.rollcall.server.access.token;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JWSAlgorithm;
 import io.rollcall.server.access.token.IgnoredKeys.Cause;
 import io.rollcall.server.base.system.InputFile;
@@ -19,6 +13,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Parses a JWKS (RFC 7517 §5) one key at a time. Unusable keys are ignored, and parsing fails only if the document is
@@ -32,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param defaultRsaAlgorithm the algorithm for RSA keys that have no {@code alg} parameter
  */
 public record KeySetReader(String defaultRsaAlgorithm) {
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
     // Limit the size, because one thread parses the files of all tenants, and a huge file would delay the other
     // tenants' updates (I4).
     private static final int MAX_FILE_BYTES = 1 << 20;
@@ -76,7 +72,7 @@ public record KeySetReader(String defaultRsaAlgorithm) {
      * @throws IllegalArgumentException if the document is not a JWKS
      */
     public static String usableKeys(String source, String json, Consumer<String> onUnusable) {
-        ObjectNode result = JSON.createObjectNode();
+        ObjectNode result = JsonMapper.shared().createObjectNode();
         ArrayNode keys = result.putArray("keys");
         for (PublishedKey published : entries(source, json)) {
             try {
@@ -116,7 +112,7 @@ public record KeySetReader(String defaultRsaAlgorithm) {
 
     private static JsonNode tree(String source, String json) {
         try {
-            return JSON.readTree(json);
+            return JsonMapper.shared().readTree(json);
         } catch (JacksonException e) {
             throw notAKeySet(source, "expected JSON", e);
         }

@@ -1,7 +1,5 @@
 package io.rollcall.server.access.token;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWEAlgorithm;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An unvalidated JWK from the {@code keys} array of a JWKS (RFC 7517 §4, RFC 7518 §6). This class checks whether the
@@ -42,7 +42,7 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
 
     /** Returns the {@code kid}, or an empty string if the key has none. */
     String kid() {
-        return json.path("kid").isTextual() ? json.path("kid").textValue() : "";
+        return json.path("kid").isString() ? json.path("kid").stringValue(null) : "";
     }
 
     /**
@@ -119,7 +119,8 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
         if (operations != null && !operations.isArray()) {
             throw unusable("key_ops is not an array");
         }
-        if (operations != null && operations.valueStream().map(JsonNode::asText).noneMatch("verify"::equals)) {
+        if (operations != null
+                && operations.valueStream().noneMatch(name -> name.asString("").equals("verify"))) {
             throw new UnusableKeyException(
                     Cause.OTHER_USE, "the key is not for verifying tokens: key_ops does not include 'verify'");
         }
@@ -195,10 +196,10 @@ record PublishedKey(JsonNode json, boolean inSpiffeBundle) {
 
     private String text(String parameter) throws UnusableKeyException {
         JsonNode value = json.path(parameter);
-        if (!value.isTextual()) {
+        if (!value.isString()) {
             throw unusable(parameter + " is missing or not a string");
         }
-        return value.textValue();
+        return value.stringValue(null);
     }
 
     private Map<String, Object> parameters(String... names) throws UnusableKeyException {

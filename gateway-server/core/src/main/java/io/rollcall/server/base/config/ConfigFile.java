@@ -1,7 +1,5 @@
 package io.rollcall.server.base.config;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.server.base.system.FileFailure;
 import io.rollcall.server.base.system.SmallFile;
 import io.rollcall.yaml.YamlException;
@@ -10,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A parsed YAML configuration file, and the base directory for relative paths in the file. */
 record ConfigFile(ObjectNode root, Path directory) {

@@ -2,7 +2,6 @@ package io.rollcall.server.base.config;
 
 import static io.rollcall.yaml.YamlReader.NAMESPACES;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.net.Host;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.OpenFiles;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Builds a {@link GatewayConfig} from the configuration file and the command line. Command-line options take
@@ -63,7 +63,7 @@ public final class ConfigReader {
      * @throws ConfigException if the file is not valid YAML
      */
     public static boolean hasValue(Path file, Setting<?> setting, String text) {
-        return ConfigFile.read(file).root().path(setting.name()).asText().equals(text);
+        return ConfigFile.read(file).root().path(setting.name()).asString("").equals(text);
     }
 
     private GatewayConfig read() {
@@ -126,7 +126,7 @@ public final class ConfigReader {
     /** Returns whether the file or the command line gives the setting a value that is not empty. */
     private boolean isSet(Setting<?> setting) {
         return !options.getOrDefault(
-                        setting.name(), file.root().path(setting.name()).asText())
+                        setting.name(), file.root().path(setting.name()).asString(""))
                 .isEmpty();
     }
 
@@ -338,7 +338,7 @@ public final class ConfigReader {
     private void read(Setting<?> setting) {
         String option = options.get(setting.name());
         JsonNode key = file.root().path(setting.name());
-        if (key.isContainerNode()) {
+        if (key.isContainer()) {
             problems.add(setting.name() + ": expected a single value, not a list or map; separate several values with"
                     + " commas, and put a value that starts with a bracket in quotes");
             return;
@@ -352,7 +352,7 @@ public final class ConfigReader {
             return;
         }
         boolean isInFile = option == null && !key.isMissingNode();
-        String text = isInFile ? key.asText() : option != null ? option : setting.defaultValue();
+        String text = isInFile ? key.asString("") : option != null ? option : setting.defaultValue();
         if (text == null) {
             problems.add(setting.name() + ": missing (" + setting.help() + ")");
             return;

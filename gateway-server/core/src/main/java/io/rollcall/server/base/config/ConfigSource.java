@@ -35,7 +35,7 @@ public record ConfigSource(@Nullable Path file, Map<String, String> options, boo
         try {
             return Optional.ofNullable(options.get(name))
                     .or(() -> Optional.ofNullable(file)
-                            .map(path -> ConfigFile.read(path).root().path(name).textValue()));
+                            .map(path -> ConfigFile.read(path).root().path(name).stringValue(null)));
         } catch (ConfigException unreadable) {
             return Optional.empty(); // read() reports this error.
         }

@@ -1,6 +1,5 @@
 package io.rollcall.server.base.config;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
 import java.net.URI;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The CAs, CRLs, signing keys and token rules of a namespace that has its own CA and token issuer.
@@ -103,7 +103,7 @@ public record ExternalTrust(NamespaceName name, Map<String, String> options, Map
     /** Returns the namespace's own limit, or empty if it uses the gateway's. */
     public Optional<Duration> maxTokenLifetime() {
         return Optional.ofNullable(options.get(MAX_LIFETIME))
-                .map(TextNode::valueOf)
+                .map(StringNode::valueOf)
                 .map(NamespaceKey.MAX_TOKEN_LIFETIME::parse);
     }
 

@@ -2,7 +2,6 @@ package io.rollcall.server.base.config;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.rollcall.server.base.config.NamespaceKey.Part;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Lets the pods of one StatefulSet enroll with their service account's token. A pod's node id is the first id of the
@@ -63,11 +63,11 @@ public record KubernetesRule(
         checkArgument(map.isObject(), "expected a map with the keys %s, or default for no rule", names);
         map.forEachEntry((name, value) -> {
             checkArgument(names.contains(name), "%s is an unknown key%s", name, NearestName.hint(name, names));
-            checkArgument(value.isValueNode() && !value.asText("").isBlank(), "%s needs a single value", name);
+            checkArgument(value.isValueNode() && !value.asString("").isBlank(), "%s needs a single value", name);
         });
         PARTS.forEach(part -> checkArgument(!part.isRequired() || map.has(part.name()), "%s is missing", part.name()));
         List<String> values =
-                names.stream().map(name -> map.path(name).asText().strip()).toList();
+                names.stream().map(name -> map.path(name).asString("").strip()).toList();
         return new KubernetesRule(
                 values.get(0),
                 values.get(1),

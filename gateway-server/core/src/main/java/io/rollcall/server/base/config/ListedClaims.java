@@ -2,15 +2,15 @@ package io.rollcall.server.base.config;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.rollcall.text.InputText;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts the value of {@code token-claims}. No error message contains the value of a claim. */
 final class ListedClaims {
@@ -28,8 +28,8 @@ final class ListedClaims {
             // YAML reads {azp:name} as a key without a value, so that key must not be quoted.
             checkArgument(
                     !value.isNull(), "a claim has no value; write {azp: my-client}, with a space after the colon");
-            checkArgument(value.isValueNode() && !value.asText("").isBlank(), "%s needs a single value", name);
-            claims.put(name, InputText.trim(value.asText()));
+            checkArgument(value.isValueNode() && !value.asString("").isBlank(), "%s needs a single value", name);
+            claims.put(name, InputText.trim(value.asString("")));
         });
         checkArgument(!UNSPECIFIC.containsAll(claims.keySet()), "needs a claim besides iss and aud, such as azp");
         return claims;
@@ -44,8 +44,8 @@ final class ListedClaims {
 
     static Map<String, String> fromStored(String json) {
         try {
-            return parse(new ObjectMapper().readTree(json));
-        } catch (JsonProcessingException e) {
+            return parse(JsonMapper.shared().readTree(json));
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("the stored token-claims cannot be parsed", e);
         }
     }

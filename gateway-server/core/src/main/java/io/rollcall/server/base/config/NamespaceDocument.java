@@ -1,6 +1,5 @@
 package io.rollcall.server.base.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A description of one namespace, with the keys of {@link NamespaceKey}. A section under {@code namespaces:} in a YAML
@@ -58,7 +58,7 @@ public record NamespaceDocument(
                 parsed.settings,
                 parsed.resets,
                 trust.map(config ->
-                                config.trust((key, _) -> sent(section.path(key).asText(), files)))
+                                config.trust((key, _) -> sent(section.path(key).asString(""), files)))
                         .orElse(null));
     }
 

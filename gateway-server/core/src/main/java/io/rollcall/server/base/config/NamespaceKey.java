@@ -4,9 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.rollcall.server.base.config.NamespaceKind.EXTERNAL;
 import static io.rollcall.server.base.config.NamespaceKind.MANAGED;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import io.rollcall.text.Durations;
@@ -20,6 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The table of the keys of a {@link NamespaceDocument}.
@@ -188,7 +188,7 @@ public final class NamespaceKey<T> {
     private final String description;
 
     // Only the declarations above change these fields.
-    private Function<T, JsonNode> formatter = value -> TextNode.valueOf(Settings.format(value));
+    private Function<T, JsonNode> formatter = value -> StringNode.valueOf(Settings.format(value));
     private @Nullable Setting<T> overridden;
     private @Nullable NamespaceKind onlyKind;
     private List<String> choices = List.of();
@@ -216,7 +216,7 @@ public final class NamespaceKey<T> {
         Function<JsonNode, T> single = value -> {
             checkArgument(!value.isNull(), "has no value; give one, or remove the key");
             checkArgument(value.isValueNode(), "expected a single value");
-            return parser.apply(InputText.trim(value.asText()));
+            return parser.apply(InputText.trim(value.asString("")));
         };
         return new NamespaceKey<>(name, defaultText, single, description);
     }
@@ -271,7 +271,7 @@ public final class NamespaceKey<T> {
         parts = declared;
         formatter = value -> JsonNodeFactory.instance
                 .objectNode()
-                .setAll(Maps.transformValues(values.apply(value), TextNode::valueOf));
+                .setAll(Maps.transformValues(values.apply(value), StringNode::valueOf));
         return this;
     }
 
@@ -384,7 +384,7 @@ public final class NamespaceKey<T> {
 
     /** Returns the default, or empty if there is none or a gateway-wide setting supplies it. */
     Optional<T> ownDefault() {
-        return Optional.ofNullable(defaultText).map(text -> parse(TextNode.valueOf(text)));
+        return Optional.ofNullable(defaultText).map(text -> parse(StringNode.valueOf(text)));
     }
 
     int index() {

@@ -13,7 +13,6 @@ import static io.rollcall.server.base.config.NamespaceKey.REQUIRE_TOKEN_BINDING;
 import static io.rollcall.server.base.config.NamespaceKey.TOKEN_CLAIMS;
 import static io.rollcall.server.base.config.NamespaceKey.TRUST_BUNDLE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.base.system.UserPath;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads the keys of a {@link NamespaceDocument}, from the gateway's configuration file or from a request. Reading
@@ -177,7 +177,7 @@ final class NamespaceReader {
     }
 
     private String text(NamespaceKey<?> key) {
-        return InputText.trim(section.path(key.name()).asText(""));
+        return InputText.trim(section.path(key.name()).asString(""));
     }
 
     private void reportValue(NamespaceKey<?> key, String expected) {

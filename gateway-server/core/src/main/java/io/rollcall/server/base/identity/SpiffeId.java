@@ -57,9 +57,9 @@ public record SpiffeId(String trustDomain, Caller caller) {
      */
     public SpiffeId withNamespace(NamespaceName canonical) {
         Caller shared = switch (caller) {
-            case NodeCaller(_, var node) -> new NodeCaller(canonical, node);
-            case OperatorCaller(_, var name) -> new OperatorCaller(canonical, name);
-            case ReaderCaller(_, var name) -> new ReaderCaller(canonical, name);
+            case NodeCaller(var _, var node) -> new NodeCaller(canonical, node);
+            case OperatorCaller(var _, var name) -> new OperatorCaller(canonical, name);
+            case ReaderCaller(var _, var name) -> new ReaderCaller(canonical, name);
         };
         return new SpiffeId(trustDomain, shared);
     }

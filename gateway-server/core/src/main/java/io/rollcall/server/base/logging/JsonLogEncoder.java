@@ -3,10 +3,7 @@ package io.rollcall.server.base.logging;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Context;
 import ch.qos.logback.core.encoder.Encoder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonStreamContext;
 import io.rollcall.text.Printable;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import net.logstash.logback.composite.AbstractFieldJsonProvider;
@@ -20,6 +17,8 @@ import net.logstash.logback.composite.loggingevent.StackTraceJsonProvider;
 import net.logstash.logback.encoder.LoggingEventCompositeJsonEncoder;
 import net.logstash.logback.mask.MaskingJsonGeneratorDecorator;
 import org.slf4j.event.KeyValuePair;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.TokenStreamContext;
 
 /**
  * Creates the encoder for {@code log-format: json}. Logged values may quote untrusted text, so the encoder sanitizes
@@ -49,7 +48,7 @@ final class JsonLogEncoder {
         var sanitizer = new MaskingJsonGeneratorDecorator();
         sanitizer.addValueMasker(JsonLogEncoder::sanitize);
         sanitizer.start();
-        encoder.setJsonGeneratorDecorator(sanitizer);
+        encoder.addDecorator(sanitizer);
         encoder.start();
         return encoder;
     }
@@ -59,9 +58,9 @@ final class JsonLogEncoder {
         return provider;
     }
 
-    private static Object sanitize(JsonStreamContext position, Object value) {
+    private static Object sanitize(TokenStreamContext position, Object value) {
         String text = String.valueOf(value);
-        return STACK_TRACE.equals(position.getCurrentName())
+        return STACK_TRACE.equals(position.currentName())
                 ? LogLayout.sanitize(text)
                 : Printable.line(text.replaceAll("[\\r\\n]+", " | "));
     }
@@ -73,11 +72,11 @@ final class JsonLogEncoder {
      */
     private static final class KeyValuesAsStrings extends AbstractJsonProvider<ILoggingEvent> {
         @Override
-        public void writeTo(JsonGenerator json, ILoggingEvent event) throws IOException {
+        public void writeTo(JsonGenerator json, ILoggingEvent event) {
             for (KeyValuePair pair : Objects.requireNonNullElse(event.getKeyValuePairs(), List.<KeyValuePair>of())) {
                 String value = Objects.toString(pair.value, "");
                 if (!value.isEmpty()) {
-                    json.writeStringField(pair.key, value);
+                    json.writeStringProperty(pair.key, value);
                 }
             }
         }

@@ -109,8 +109,8 @@ public final class Leases implements RegistryListener {
         long now = ticker.read();
         for (LogEntry entry : entries) {
             switch (entry.change()) {
-                case Change.NodeChanged(var node, _) -> update(owned, node, now, now);
-                case Change.NodeRemoved(_, var node, _) -> {
+                case Change.NodeChanged(var node, var _) -> update(owned, node, now, now);
+                case Change.NodeRemoved(var _, var node, var _) -> {
                     Optional.ofNullable(owned.byNode().remove(node)).ifPresent(lease -> lease.end(now));
                     owned.absent().remove(node);
                 }

@@ -1,12 +1,8 @@
 package io.rollcall.server.store.audit;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.store.records.StoredJson;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One record of the audit log: a JSON object (RFC 8259) on one line of ASCII text.
@@ -40,28 +39,18 @@ record AuditRecord(long seq, String chain, String time, String event, String pre
     private static final int HASH_MEMBER_LENGTH = ",\"hash\":\"\"}".length() + ChainHead.HASH_LENGTH;
     private static final int END_LENGTH = ",\"prev\":\"\"".length() + ChainHead.HASH_LENGTH + HASH_MEMBER_LENGTH;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
-    // Non-ASCII characters are escaped so that an attacker cannot inject terminal control characters or line breaks.
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
-            .build()
-            .setCodec(JSON);
-
     /**
      * Returns the JSON text of a new record with the given fields. The record continues the hash chain {@code chain},
      * whose last record is identified by {@code before}.
      */
-    static String format(String chain, ChainHead before, Map<String, Object> fields) throws IOException {
+    static String format(String chain, ChainHead before, Map<String, Object> fields) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+        try (JsonGenerator json = StoredJson.ASCII.createGenerator(text)) {
             json.writeStartObject();
-            json.writeNumberField("seq", before.seq() + 1);
-            json.writeStringField("chain", chain);
-            for (Map.Entry<String, Object> field : fields.entrySet()) {
-                json.writeObjectField(field.getKey(), field.getValue());
-            }
-            json.writeStringField("prev", before.hash());
+            json.writeNumberProperty("seq", before.seq() + 1);
+            json.writeStringProperty("chain", chain);
+            fields.forEach(json::writePOJOProperty);
+            json.writeStringProperty("prev", before.hash());
             json.writeEndObject();
         }
         String hashed = text.toString();
@@ -124,13 +113,17 @@ record AuditRecord(long seq, String chain, String time, String event, String pre
     private Map<String, ChainHead> headsIn(String field) throws IOException {
         Map<String, ChainHead> heads = new TreeMap<>();
         for (Map.Entry<String, JsonNode> head : json().path(field).properties()) {
-            ChainHead.parse(head.getValue().asText()).ifPresent(parsed -> heads.put(head.getKey(), parsed));
+            ChainHead.parse(head.getValue().asString("")).ifPresent(parsed -> heads.put(head.getKey(), parsed));
         }
         return heads;
     }
 
     JsonNode json() throws IOException {
-        return JSON.readTree(text);
+        try {
+            return StoredJson.ASCII.readTree(text);
+        } catch (JacksonException e) {
+            throw new IOException(this + " is not valid JSON", e);
+        }
     }
 
     private static String sha256(String text) {

@@ -1,6 +1,5 @@
 package io.rollcall.server.store.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.text.Printable;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Verifies the hash chains of an audit log, whose records it receives in order. Each record must continue its chain,
@@ -117,7 +117,7 @@ final class ChainVerifier {
             acceptDeletion(record, chain);
         } else if (record.hasKind(Kind.CHAIN_BROKEN)) {
             chain.warning = "Warning: " + record + " reports earlier damage: "
-                    + Printable.line(record.json().path("message").asText());
+                    + Printable.line(record.json().path("message").asString(""));
         } else if (record.hasKind(Kind.CHECKPOINT) && record.chain().equals(Chain.CHECKPOINTS)) {
             record.removedHeads().forEach((name, head) -> acceptRemoval(name, head, record));
             record.checkpointHeads().forEach((name, head) -> advance(name, head, record));
@@ -174,8 +174,8 @@ final class ChainVerifier {
 
     private void acceptDeletion(AuditRecord record, ChainState chain) throws IOException {
         JsonNode fields = record.json();
-        long first = fields.path("first_seq").asLong();
-        long last = fields.path("last_seq").asLong();
+        long first = fields.path("first_seq").asLong(0);
+        long last = fields.path("last_seq").asLong(0);
         // A chain's records are deleted oldest first, so each deleted range must begin right after the previous one.
         // Skip this check if the chain has a gap since the last deletion that this verifier has seen. The gap may have
         // held the records of further deletions, so it is unknown where the previous range ended.
@@ -184,7 +184,7 @@ final class ChainVerifier {
             fail(record + " states a deletion that does not continue the chain's earlier deletions");
         }
         chain.lastDeletionSeq = record.seq();
-        chain.deletedTo = new ChainHead(last, fields.path("last_hash").asText());
+        chain.deletedTo = new ChainHead(last, fields.path("last_hash").asString(""));
     }
 
     private void fail(String problem) {

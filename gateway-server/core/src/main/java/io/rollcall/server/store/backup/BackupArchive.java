@@ -1,8 +1,5 @@
 package io.rollcall.server.store.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
 import com.google.common.io.ByteStreams;
@@ -10,6 +7,7 @@ import com.google.common.io.MoreFiles;
 import io.rollcall.file.InputLimit;
 import io.rollcall.server.store.StorageFormat;
 import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.records.StoredJson;
 import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.store.sqlite.UnusableDatabaseException;
 import java.io.BufferedInputStream;
@@ -29,6 +27,8 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The format of a backup, which is a ZIP file with two entries. ZIP's checksums cover both entries.
@@ -54,8 +54,6 @@ final class BackupArchive {
 
     private static final String TOO_LARGE = " is larger than the limit of 2 GiB";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private BackupArchive() {}
 
     /** The content of {@code backup.json}. The component names are its JSON field names, so they must not change. */
@@ -71,7 +69,7 @@ final class BackupArchive {
         try (TemporaryDirectory temporary = new TemporaryDirectory();
                 ZipOutputStream zip = new ZipOutputStream(bytes)) {
             zip.putNextEntry(new ZipEntry(MANIFEST));
-            zip.write(JSON.writeValueAsBytes(manifest));
+            zip.write(StoredJson.ASCII.writeValueAsBytes(manifest));
             zip.putNextEntry(new ZipEntry(REGISTRY));
             StoreCopy.write(content.store(), temporary.database(), random);
             Files.copy(temporary.database(), zip);
@@ -123,8 +121,8 @@ final class BackupArchive {
         try (ZipInputStream entries =
                 new ZipInputStream(new BufferedInputStream(Files.newInputStream(zip)), StandardCharsets.ISO_8859_1)) {
             requireEntry(entries, MANIFEST);
-            JsonNode manifest = JSON.readTree(MANIFEST_LIMIT.read(entries));
-            requireReadable(manifest.path("format").asInt(), name);
+            JsonNode manifest = StoredJson.ASCII.readTree(MANIFEST_LIMIT.read(entries));
+            requireReadable(manifest.path("format").asInt(0), name);
             if (!manifest.hasNonNull("time")) {
                 throw unusable(name, MANIFEST + " is incomplete", null);
             }
@@ -132,12 +130,12 @@ final class BackupArchive {
             if (Files.copy(ByteStreams.limit(entries, MAX_BYTES + 1), database) > MAX_BYTES) {
                 throw unusable(name, REGISTRY + TOO_LARGE, null);
             }
-            return JSON.treeToValue(manifest, Manifest.class);
+            return StoredJson.ASCII.treeToValue(manifest, Manifest.class);
         } catch (InputLimit.ExceededException e) {
             throw unusable(name, MANIFEST + " is " + e.getMessage(), e);
         } catch (ZipException | EOFException | IllegalArgumentException e) {
             throw unusable(name, "it is damaged: " + e.getMessage(), e);
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             // Omit the parser's message, which may quote a secret.
             throw unusable(name, MANIFEST + " is malformed", null);
         }

@@ -1,15 +1,5 @@
 package io.rollcall.server.store.records;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -30,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /**
  * A write-through cache of all records of one kind in a {@link RecordStore}. Changes made by other gateways that share
@@ -48,23 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class StoredRecords<T> {
 
     private static final Logger log = LoggerFactory.getLogger(StoredRecords.class);
-
-    /**
-     * The JSON mapper for stored records. It writes only a Java record's components. It refuses unknown and missing
-     * fields, because ignoring such a field could undo a revocation. Null values are written explicitly, so an
-     * optional field is missing only if it is an {@link AddedField}.
-     */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .addModule(new JavaTimeModule())
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .annotationIntrospector(new RequiredComponents.WithExplicitNulls())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .visibility(PropertyAccessor.GETTER, Visibility.NONE)
-            .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-            .build();
 
     private final RecordStore store;
     private final Kind kind;
@@ -379,11 +353,7 @@ public final class StoredRecords<T> {
 
     /** Returns the form in which a record is stored. */
     public static String toJson(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize a record", e);
-        }
+        return StoredJson.RECORDS.writeValueAsString(value);
     }
 
     /** Reverses {@link #toJson}, and throws if a field is unknown, missing or invalid. */
@@ -393,8 +363,8 @@ public final class StoredRecords<T> {
 
     private static <T> Optional<T> parse(String json, Class<T> type) {
         try {
-            return Optional.ofNullable(JSON.readValue(json, type));
-        } catch (JsonProcessingException damaged) {
+            return Optional.ofNullable(StoredJson.RECORDS.readValue(json, type));
+        } catch (JacksonException damaged) {
             return Optional.empty();
         }
     }

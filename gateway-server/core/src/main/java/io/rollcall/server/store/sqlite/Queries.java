@@ -1,6 +1,5 @@
 package io.rollcall.server.store.sqlite;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -10,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs SQL statements with parameters. */
 public final class Queries {
@@ -18,8 +18,6 @@ public final class Queries {
      * JSON array, which this subquery expands into its elements.
      */
     public static final String LIST = "(SELECT value FROM json_each(?))";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private Queries() {}
 
@@ -80,7 +78,10 @@ public final class Queries {
         for (int i = 0; i < parameters.length; i++) {
             Object value = parameters[i];
             statement.setObject(
-                    i + 1, value instanceof Collection ? JSON.valueToTree(value).toString() : value);
+                    i + 1,
+                    value instanceof Collection
+                            ? JsonMapper.shared().valueToTree(value).toString()
+                            : value);
         }
     }
 }

@@ -4,9 +4,6 @@ import static io.rollcall.server.base.config.ExternalTrust.BUNDLE;
 import static io.rollcall.server.base.config.ExternalTrust.CRL;
 import static io.rollcall.server.base.config.ExternalTrust.JWKS;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.rollcall.issuer.PemText;
@@ -32,13 +29,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * Carries over the removal of a namespace's CAs, signing keys and Kubernetes rule, and its newer CRLs. An external CA or
  * signing key that was added after the backup is copied only if the namespace would otherwise have none.
  */
 record RemovedTrust(CarryOver carryOver) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     void apply(NamespaceRecord backedUp, NamespaceRecord later) {
         NamespaceRecord result = carryOver.isLater()
@@ -50,7 +50,7 @@ record RemovedTrust(CarryOver carryOver) {
             result = managed != null
                     ? result.with(ofManaged(managed, Objects.requireNonNull(later.managed())))
                     : result.with(ofExternal(backedUp, later));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | JacksonException | IllegalArgumentException e) {
             carryOver.warn("The trust of " + backedUp.name() + " could not be compared (" + e.getMessage()
                     + "), so removed CAs and revoked certificates may be valid again. Apply its current definition.");
         }
@@ -119,7 +119,7 @@ record RemovedTrust(CarryOver carryOver) {
                 : with(trust, BUNDLE, file(kept.stream().map(PemText::of).collect(Collectors.joining())));
     }
 
-    private ExternalTrust withoutRemovedSigningKeys(ExternalTrust trust, ExternalTrust later) throws IOException {
+    private ExternalTrust withoutRemovedSigningKeys(ExternalTrust trust, ExternalTrust later) {
         boolean hasSameIssuer = trust.jwksUrl().equals(later.jwksUrl())
                 && (later.issuer().isEmpty() || trust.issuer().equals(later.issuer()))
                 && (trust.requireTokenBinding() || !later.requireTokenBinding());
@@ -130,14 +130,14 @@ record RemovedTrust(CarryOver carryOver) {
             List<JsonNode> before = signingKeys(trust);
             Set<List<JsonNode>> after =
                     signingKeys(later).stream().map(RemovedTrust::publicKey).collect(Collectors.toSet());
-            ArrayNode kept = JSON.createArrayNode();
+            ArrayNode kept = JsonMapper.shared().createArrayNode();
             before.stream().filter(key -> after.contains(publicKey(key))).forEach(kept::add);
             if (kept.size() == before.size()) {
                 return trust;
             }
             if (!kept.isEmpty()) {
                 carryOver.report(trust.name() + ": the removed token signing keys stay removed");
-                return with(trust, JWKS, file(JSON.writeValueAsString(Map.of("keys", kept))));
+                return with(trust, JWKS, file(JsonMapper.shared().writeValueAsString(Map.of("keys", kept))));
             }
         }
         carryOver.report(trust.name() + ": the tokens that it no longer accepted stay refused");
@@ -150,8 +150,9 @@ record RemovedTrust(CarryOver carryOver) {
         return new ExternalTrust(trust.name(), later.options(), files);
     }
 
-    private static List<JsonNode> signingKeys(ExternalTrust trust) throws IOException {
-        return Streams.stream(JSON.readTree(InputText.trim(
+    private static List<JsonNode> signingKeys(ExternalTrust trust) {
+        return Streams.stream(JsonMapper.shared()
+                        .readTree(InputText.trim(
                                 new String(trust.jwks().read(JWKS, Integer.MAX_VALUE), StandardCharsets.UTF_8)))
                         .path("keys"))
                 .toList();

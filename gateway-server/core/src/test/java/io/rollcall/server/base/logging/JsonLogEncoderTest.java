@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.KeyValuePair;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class JsonLogEncoderTest {
     private static final Logger LOGGER = (Logger) LoggerFactory.getLogger("io.rollcall.Example");
@@ -54,8 +54,8 @@ class JsonLogEncoderTest {
 
         assertThat(line).hasLineCount(1);
         JsonNode entry = new ObjectMapper().readTree(line);
-        assertThat(entry.get("message").asText()).isEqualTo("user a??????b | forged | forged");
-        assertThat(entry.get("namespace").asText()).isEqualTo("a??????b | forged | forged");
-        LogLayoutTest.assertIsOneEntry(entry.get("stack_trace").asText());
+        assertThat(entry.get("message").asString()).isEqualTo("user a??????b | forged | forged");
+        assertThat(entry.get("namespace").asString()).isEqualTo("a??????b | forged | forged");
+        LogLayoutTest.assertIsOneEntry(entry.get("stack_trace").asString());
     }
 }

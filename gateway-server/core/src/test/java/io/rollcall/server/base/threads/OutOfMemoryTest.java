@@ -2,7 +2,6 @@ package io.rollcall.server.base.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.management.ThreadMXBean;
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests which errors cause the process to exit, and that nothing can prevent the exit. */
 class OutOfMemoryTest {
@@ -51,7 +51,7 @@ class OutOfMemoryTest {
 
         OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError("Java heap space"));
 
-        assertThat(new ObjectMapper().readTree(err.toByteArray()).get("message").asText())
+        assertThat(new ObjectMapper().readTree(err.toByteArray()).get("message").asString())
                 .startsWith("The gateway is out of memory");
     }
 

@@ -151,7 +151,7 @@ final class SimulatedSession {
                     if (isLongGone) {
                         throw Refusal.NOT_READY.because("the request was lost");
                     }
-                    if (request.memberOfEpoch() == memberOfEpoch
+                    if (request.intent().memberOfEpoch() == memberOfEpoch
                             && gateway.state.endedSessions().of(id, session).isEmpty()) {
                         settledRegistry = gateway.registryId;
                     }
@@ -191,7 +191,7 @@ final class SimulatedSession {
         } catch (RefusedException e) {
             if (e.refusal() == Refusal.EPOCH_UNKNOWN && isEligible) {
                 isOfUnknownEpoch = true;
-                LaterEpoch later = new LaterEpoch(request.memberOfEpoch(), run);
+                LaterEpoch later = new LaterEpoch(request.intent().memberOfEpoch(), run);
                 gateway.commit(new RecordLaterEpoch(later, gateway.policy, Instant.EPOCH));
             }
             throw e;

@@ -37,12 +37,12 @@ class AccessAuditTest extends AuditTrailFixture {
         audit.onRefused(connection, "a/b", Refusal.CERTIFICATE_REQUIRED.because("expected a certificate"));
         trail.flush();
         assertThat(log.all()).element(0).satisfies(line -> {
-            assertThat(line.get("event").asText()).isEqualTo("refusal");
-            assertThat(line.get("from").asText()).isEqualTo("[::1]:4711");
-            assertThat(line.get("method").asText()).isEqualTo("a/b");
-            assertThat(line.get("outcome").asText()).isEqualTo("refused");
-            assertThat(line.get("reason").asText()).isEqualTo("CERTIFICATE_REQUIRED");
-            assertThat(line.get("message").asText()).isEqualTo("expected a certificate");
+            assertThat(line.get("event").asString()).isEqualTo("refusal");
+            assertThat(line.get("from").asString()).isEqualTo("[::1]:4711");
+            assertThat(line.get("method").asString()).isEqualTo("a/b");
+            assertThat(line.get("outcome").asString()).isEqualTo("refused");
+            assertThat(line.get("reason").asString()).isEqualTo("CERTIFICATE_REQUIRED");
+            assertThat(line.get("message").asString()).isEqualTo("expected a certificate");
             assertThat(line.has("namespace")).isFalse();
         });
     }
@@ -105,13 +105,13 @@ class AccessAuditTest extends AuditTrailFixture {
                 failure(Reason.CERTIFICATE_PROFILE, "c0ffee", "", "expected exactly one URI SAN, found 0"));
         trail.flush();
         assertThat(log.all()).element(0).satisfies(line -> {
-            assertThat(line.get("claimed").asText()).isEqualTo(claimed);
-            assertThat(line.get("serial").asText()).isEqualTo("c0ffee");
-            assertThat(line.get("subject").asText()).isEqualTo("CN=node-1");
-            assertThat(line.get("issuer").asText()).isEqualTo("CN=CA of alpha");
-            assertThat(line.get("from").asText()).isEqualTo("127.0.0.1:4711");
-            assertThat(line.get("reason").asText()).isEqualTo("CERTIFICATE_EXPIRED");
-            assertThat(line.get("message").asText()).isEqualTo("expired on 2029-12-31T23:59:59Z");
+            assertThat(line.get("claimed").asString()).isEqualTo(claimed);
+            assertThat(line.get("serial").asString()).isEqualTo("c0ffee");
+            assertThat(line.get("subject").asString()).isEqualTo("CN=node-1");
+            assertThat(line.get("issuer").asString()).isEqualTo("CN=CA of alpha");
+            assertThat(line.get("from").asString()).isEqualTo("127.0.0.1:4711");
+            assertThat(line.get("reason").asString()).isEqualTo("CERTIFICATE_EXPIRED");
+            assertThat(line.get("message").asString()).isEqualTo("expired on 2029-12-31T23:59:59Z");
             assertThat(line.has("namespace")).isFalse();
             assertThat(line.has("caller")).isFalse();
         });
@@ -127,7 +127,7 @@ class AccessAuditTest extends AuditTrailFixture {
         audit.handshakeFailed(
                 failure(Reason.CERTIFICATE_REVOKED, "c0ffee", "spiffe://example.org/ns/alpha/node/1", "revoked"));
         trail.flush();
-        assertThat(log.all().get(10).get("serial").asText()).isEqualTo("c0ffee");
+        assertThat(log.all().get(10).get("serial").asString()).isEqualTo("c0ffee");
     }
 
     @Test
@@ -176,8 +176,8 @@ class AccessAuditTest extends AuditTrailFixture {
         audit.tokenAccepted(NODE_1);
         trail.flush();
         assertThat(log.all().get(0).has("token")).isFalse();
-        assertThat(log.all().get(1).get("token").asText()).isEqualTo("token-1");
-        assertThat(log.all().get(1).get("namespace").asText()).isEqualTo("alpha");
+        assertThat(log.all().get(1).get("token").asString()).isEqualTo("token-1");
+        assertThat(log.all().get(1).get("namespace").asString()).isEqualTo("alpha");
         for (int i = 0; i < 20_000; i++) {
             audit.tokenAccepted(NODE_1);
         }
@@ -186,7 +186,7 @@ class AccessAuditTest extends AuditTrailFixture {
         trail.flush();
         trail.flush();
         assertThat(log.all())
-                .filteredOn(line -> line.get("event").asText().equals("summary"))
+                .filteredOn(line -> line.get("event").asString().equals("summary"))
                 .singleElement()
                 .satisfies(line -> assertThat(line.get("count").asInt()).isEqualTo(10_001));
     }

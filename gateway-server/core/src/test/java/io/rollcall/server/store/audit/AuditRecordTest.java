@@ -2,8 +2,6 @@ package io.rollcall.server.store.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.testing.StoredFixtures;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tests the record format, which third parties must be able to verify without Rollcall. */
 class AuditRecordTest {
@@ -90,7 +90,7 @@ class AuditRecordTest {
         String line = AuditRecord.format("alpha", ChainHead.NONE, fields);
         assertThat(line.chars()).allMatch(character -> character >= ' ' && character < 127);
         JsonNode read = new ObjectMapper().readTree(line);
-        assertThat(read.get("word").asText()).isEqualTo(hostile);
+        assertThat(read.get("word").asString()).isEqualTo(hostile);
         assertThat(AuditRecord.parse(line).orElseThrow().isHashValid()).isTrue();
     }
 

@@ -64,9 +64,9 @@ class AuditRetentionTest {
         enforceAfter(Duration.ofDays(11));
         assertThat(log.words()).containsExactly("young");
         assertThat(log.with("chain", "alpha")).last().satisfies(deletion -> {
-            assertThat(deletion.get("event").asText()).isEqualTo("records-deleted");
+            assertThat(deletion.get("event").asString()).isEqualTo("records-deleted");
             assertThat(deletion.get("last_seq").asInt()).isEqualTo(300);
-            assertThat(deletion.get("limit").asText()).isEqualTo("age");
+            assertThat(deletion.get("limit").asString()).isEqualTo("age");
         });
         assertThat(log.verify(head)).isEqualTo("ok");
         assertThat(log.verify(new ChainHead(1, head.hash()))).contains("no longer retained");
@@ -259,7 +259,7 @@ class AuditRetentionTest {
         flood("beta", 1_000);
         enforceAfter(Duration.ofSeconds(10));
         assertThat(log.with("event", "records-deleted"))
-                .map(record -> record.get("chain").asText())
+                .map(record -> record.get("chain").asString())
                 .startsWith("alpha", "alpha", "alpha")
                 .contains("beta");
     }

@@ -3,7 +3,6 @@ package io.rollcall.server.store.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Attributes;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the audit log's lifecycle, and the damage that a startup notices. */
 class AuditTest {
@@ -66,14 +66,14 @@ class AuditTest {
         assertThat(log.events())
                 .endsWith("checkpoint", "configuration", "configuration", "refusal", "gateway-stopped", "checkpoint");
         List<JsonNode> all = log.all();
-        assertThat(all.getFirst().get("version").asText()).isEqualTo("1.2.3");
-        assertThat(all.get(2).get("outcome").asText()).isEqualTo("accepted");
-        assertThat(all.get(2).get("namespace").asText()).isEqualTo("alpha");
-        assertThat(all.get(2).get("type").asText()).isEqualTo("trust_policy");
-        assertThat(all.get(2).at("/files/ca.pem").asText()).isEqualTo("c0ffee");
+        assertThat(all.getFirst().get("version").asString()).isEqualTo("1.2.3");
+        assertThat(all.get(2).get("outcome").asString()).isEqualTo("accepted");
+        assertThat(all.get(2).get("namespace").asString()).isEqualTo("alpha");
+        assertThat(all.get(2).get("type").asString()).isEqualTo("trust_policy");
+        assertThat(all.get(2).at("/files/ca.pem").asString()).isEqualTo("c0ffee");
         assertThat(all.get(3).has("namespace")).isFalse();
-        assertThat(all.get(3).get("reason").asText()).isEqualTo("CONFIGURATION_INVALID");
-        assertThat(all.get(3).get("message").asText()).isEqualTo("expired");
+        assertThat(all.get(3).get("reason").asString()).isEqualTo("CONFIGURATION_INVALID");
+        assertThat(all.get(3).get("message").asString()).isEqualTo("expired");
         assertThat(log.verify(ChainHead.parse(log.audit.head()).orElseThrow())).isEqualTo("ok");
     }
 
@@ -139,7 +139,7 @@ class AuditTest {
                 TestLog log = new TestLog(dataDir, store, TestLog.LARGE_LIMITS, clock, () -> 0)) {
             log.audit.recordStartup("1.2.3");
             assertThat(log.raisedAlarms()).isEmpty();
-            assertThat(log.all().getFirst().get("previous_head").asText()).isEqualTo(previous.audit.head());
+            assertThat(log.all().getFirst().get("previous_head").asString()).isEqualTo(previous.audit.head());
             List<String> active = new ArrayList<>();
             new AuditSource(dataDir).forEach(active::add);
             assertThat(active).isEqualTo(log.texts());

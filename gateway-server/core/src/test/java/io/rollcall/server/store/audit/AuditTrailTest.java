@@ -85,7 +85,7 @@ class AuditTrailTest extends AuditTrailFixture {
         trail.flush();
         assertThat(trail.lost()).isZero();
         assertThat(log.all())
-                .filteredOn(line -> line.get("event").asText().equals("dropped"))
+                .filteredOn(line -> line.get("event").asString().equals("dropped"))
                 .singleElement()
                 .satisfies(line -> assertThat(line.get("events").asInt()).isEqualTo(4_711));
         assertThat(log.words()).hasSize(1 + AuditTrail.QUEUE_CAPACITY);

@@ -4,7 +4,6 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Tests that every change is logged before it is committed, using a real registry and a real database. */
 class ChangeAuditTest extends AuditTrailFixture {
@@ -71,7 +71,7 @@ class ChangeAuditTest extends AuditTrailFixture {
 
     private List<JsonNode> lines(String event) throws IOException {
         return log.all().stream()
-                .filter(line -> line.get("event").asText().equals(event))
+                .filter(line -> line.get("event").asString().equals(event))
                 .toList();
     }
 
@@ -89,13 +89,13 @@ class ChangeAuditTest extends AuditTrailFixture {
         assertThat(eventsAtCommit).hasSize(1);
         assertThat(eventsAtCommit.getFirst()).endsWith("change");
         JsonNode line = lines("change").getFirst();
-        assertThat(line.get("namespace").asText()).isEqualTo("alpha");
-        assertThat(line.get("caller").asText()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
-        assertThat(line.get("from").asText()).isEqualTo("127.0.0.1:4711");
-        assertThat(line.get("serial").asText()).isEqualTo("c0ffee");
-        assertThat(line.get("token").asText()).isEqualTo("token-1");
-        assertThat(line.get("method").asText()).isEqualTo("RegisterNode");
-        assertThat(line.get("outcome").asText()).isEqualTo("accepted");
+        assertThat(line.get("namespace").asString()).isEqualTo("alpha");
+        assertThat(line.get("caller").asString()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
+        assertThat(line.get("from").asString()).isEqualTo("127.0.0.1:4711");
+        assertThat(line.get("serial").asString()).isEqualTo("c0ffee");
+        assertThat(line.get("token").asString()).isEqualTo("token-1");
+        assertThat(line.get("method").asString()).isEqualTo("RegisterNode");
+        assertThat(line.get("outcome").asString()).isEqualTo("accepted");
         assertThat(line.get("request").get("incarnation").asLong()).isEqualTo(11);
         assertThat(line.get("changes").toString())
                 .isEqualTo("[{\"revision\":1,\"epoch\":1,\"node\":1,\"incarnation\":11,\"status\":\"active\","
@@ -122,13 +122,13 @@ class ChangeAuditTest extends AuditTrailFixture {
         assertThat(Registrations.report(registry.of(ALPHA), 2, 22, 7)).isFalse();
         trail.flush();
         assertThat(lines("refusal")).singleElement().satisfies(line -> {
-            assertThat(line.get("method").asText()).isEqualTo("UpdateLeader");
-            assertThat(line.get("message").asText())
+            assertThat(line.get("method").asString()).isEqualTo("UpdateLeader");
+            assertThat(line.get("message").asString())
                     .isEqualTo("term: 6 (expected: > 7; the current term was won by node 1)");
             assertThat(line.get("request").get("term").asInt()).isEqualTo(6);
         });
         JsonNode conflict = lines("change").get(3);
-        assertThat(conflict.get("outcome").asText()).isEqualTo("refused");
+        assertThat(conflict.get("outcome").asString()).isEqualTo("refused");
         assertThat(conflict.get("changes").get(0).get("conflict_with").asInt()).isEqualTo(2);
     }
 
@@ -188,14 +188,14 @@ class ChangeAuditTest extends AuditTrailFixture {
         long revision = registry.of(ALPHA).state().revision();
         log.close(); // closing the log writes the pending summary record
         assertThat(lines("summary")).singleElement().satisfies(line -> {
-            assertThat(line.get("namespace").asText()).isEqualTo("alpha");
-            assertThat(line.get("caller").asText()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
+            assertThat(line.get("namespace").asString()).isEqualTo("alpha");
+            assertThat(line.get("caller").asString()).isEqualTo("spiffe://example.org/ns/alpha/node/1");
             assertThat(line.get("node").asInt()).isEqualTo(2);
             assertThat(line.get("count").asInt()).isEqualTo(999);
             assertThat(line.get("last_incarnation").asLong()).isEqualTo(1_021);
             assertThat(line.get("first_revision").asLong()).isEqualTo(revision - 998);
             assertThat(line.get("last_revision").asLong()).isEqualTo(revision);
-            assertThat(line.get("message").asText())
+            assertThat(line.get("message").asString())
                     .isEqualTo("999 registrations of node 2 changed nothing except the node's incarnation");
         });
     }
@@ -258,7 +258,7 @@ class ChangeAuditTest extends AuditTrailFixture {
         long changeLine = lines("change").get(1).get("seq").asLong();
         trail.flush();
         assertThat(lines("not-committed")).singleElement().satisfies(line -> {
-            assertThat(line.get("namespace").asText()).isEqualTo("alpha");
+            assertThat(line.get("namespace").asString()).isEqualTo("alpha");
             assertThat(line.get("first_seq").asLong()).isEqualTo(changeLine);
             assertThat(line.get("last_seq").asLong()).isEqualTo(changeLine);
         });
@@ -307,7 +307,7 @@ class ChangeAuditTest extends AuditTrailFixture {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         Registrations.register(registry.of(BETA), other, 9, 99);
         for (JsonNode line : lines("change")) {
-            boolean isAlphas = line.get("namespace").asText().equals("alpha");
+            boolean isAlphas = line.get("namespace").asString().equals("alpha");
             assertThat(line.toString()).doesNotContain(isAlphas ? "beta" : "alpha", isAlphas ? "10.0.0.9" : "10.0.0.1");
         }
         assertThat(lines("change")).hasSize(2);

@@ -1,7 +1,5 @@
 package io.rollcall.server.store.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.Subject;
@@ -25,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * An audit log in a data directory, with helpers that read the log and tamper with it. The log has no threads, so a
@@ -142,18 +142,18 @@ public final class TestLog implements AutoCloseable {
     /** Returns the records in which a field has the given value. */
     public List<JsonNode> with(String field, String value) throws IOException {
         return all().stream()
-                .filter(record -> record.path(field).asText().equals(value))
+                .filter(record -> record.path(field).asString().equals(value))
                 .toList();
     }
 
     public List<String> events() throws IOException {
-        return all().stream().map(record -> record.path("event").asText()).toList();
+        return all().stream().map(record -> record.path("event").asString()).toList();
     }
 
     /** Returns the {@code word} field of each test event. Other records are skipped. */
     List<String> words() throws IOException {
         return all().stream()
-                .map(record -> record.path("word").asText())
+                .map(record -> record.path("word").asString())
                 .filter(word -> !word.isEmpty())
                 .toList();
     }

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
@@ -67,6 +65,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests gateways that share a store, and that see each other's changes only when they read it. */
 @Tag("e2e")
@@ -370,7 +370,7 @@ class NamespaceEditorTest {
         String crl = TestCrls.numbered(ca, 2, node);
         section.put("require-token-binding", false);
         update(path, gateway, crl);
-        String issuer = section.remove("issuer").asText();
+        String issuer = section.remove("issuer").asString();
         followAdvice(catchThrowable(() -> update(path, gateway, crl)));
         update(path, gateway, crl);
         section.put("issuer", issuer);

@@ -2,8 +2,6 @@ package io.rollcall.systemtests.distribution.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.Script.Result;
 import java.io.IOException;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Tests what Helm renders from the chart, and which values the chart refuses. */
 @Tag("long")
@@ -37,7 +37,7 @@ class ChartIT {
         for (String values : List.of("{}", ETCD)) {
             shell.run("helm lint --strict chart" + options(values));
         }
-        assertThat(render("StatefulSet", "{}").findPath("image").asText()).isEqualTo("image:" + Distribution.VERSION);
+        assertThat(render("StatefulSet", "{}").findPath("image").asString()).isEqualTo("image:" + Distribution.VERSION);
         assertThat(shell.run("helm show chart chart").lines()).contains("version: " + Distribution.VERSION);
     }
 
@@ -82,14 +82,14 @@ class ChartIT {
         String settings = "{config: {quota-nodes: 1000000, peer-ca: both.pem, etcd-compact: 'off', log-format: text}}";
         assertThat(render("ConfigMap", ETCD, settings)
                         .at("/data/gateway.yaml")
-                        .asText()
+                        .asString()
                         .lines())
                 .contains("quota-nodes: 1000000", "peer-ca: both.pem", "etcd-compact: \"off\"", "log-format: text")
                 .noneMatch(line -> line.startsWith("namespaces"));
         String tenant = "{config: {namespaces: {alpha: {require-token-binding: false, quota-node-ids: 100000000}}}}";
         assertThat(render("ConfigMap", tenant)
                         .at("/data/gateway.yaml")
-                        .asText()
+                        .asString()
                         .lines()
                         .map(String::strip))
                 .contains("quota-node-ids: 100000000", "require-token-binding: false");
@@ -113,7 +113,7 @@ class ChartIT {
         assertThat(check.findValues("secret")).isNotEmpty().isEqualTo(gateway.findValues("secret"));
         assertThat(check.findValue("limits")).isEqualTo(gateway.findValue("limits"));
         assertThat(check.findValue("env")).containsAll(gateway.findValue("env"));
-        assertThat(check.findValue("app.kubernetes.io/name").asText()).isEqualTo("rollcall-check");
+        assertThat(check.findValue("app.kubernetes.io/name").asString()).isEqualTo("rollcall-check");
     }
 
     @ParameterizedTest
@@ -214,12 +214,12 @@ class ChartIT {
     void enrollment_withAnOwnServerCertificate_needsOnlyTheMasterKey() throws Exception {
         String values = "{enrollment: {secret: keys}, config: {public-addresses: gateway.example.org}}";
 
-        assertThat(render("ConfigMap", values).at("/data/gateway.yaml").asText())
+        assertThat(render("ConfigMap", values).at("/data/gateway.yaml").asString())
                 .contains("tls-ca: tls/ca.crt", "public-addresses: gateway.example.org")
                 .doesNotContain("tls-ca-key-file");
         assertThat(render("StatefulSet", values)
                         .at("/spec/template/spec/volumes")
-                        .findValuesAsText("path"))
+                        .findValuesAsString("path"))
                 .containsExactly(
                         "gateway.yaml",
                         "expect-store",
@@ -241,10 +241,10 @@ class ChartIT {
         JsonNode settings = new YAMLMapper()
                 .readTree(render("ConfigMap", values.formatted(config))
                         .at("/data/gateway.yaml")
-                        .asText());
+                        .asString());
 
-        assertThat(settings.path("public-addresses").asText()).isEqualTo(targets);
-        assertThat(settings.path("enroll-addresses").asText()).isEqualTo(enroll);
+        assertThat(settings.path("public-addresses").asString()).isEqualTo(targets);
+        assertThat(settings.path("enroll-addresses").asString()).isEqualTo(enroll);
     }
 
     @Test
@@ -310,7 +310,7 @@ class ChartIT {
         String manifests = shell.run("helm template rollcall chart" + options(values));
         return new YAMLMapper()
                 .readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll().stream()
-                        .filter(object -> object.path("kind").asText().equals(kind))
+                        .filter(object -> object.path("kind").asString().equals(kind))
                         .findFirst()
                         .orElseThrow();
     }

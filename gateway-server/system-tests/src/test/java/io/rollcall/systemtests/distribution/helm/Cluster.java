@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.server.testing.Checkout;
@@ -22,6 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A real one-node Kubernetes cluster, which {@code scripts/kubernetes-node} runs. The test can reach its pods. */
 final class Cluster implements AutoCloseable {
@@ -118,7 +118,7 @@ final class Cluster implements AutoCloseable {
     /** Returns the directory that holds a PersistentVolumeClaim's files. */
     Path volume(String namespace, String claim) throws IOException, InterruptedException {
         return dir.resolve("volumes")
-                .resolve(get(namespace, "pvc/" + claim).at("/spec/volumeName").asText());
+                .resolve(get(namespace, "pvc/" + claim).at("/spec/volumeName").asString());
     }
 
     @Override

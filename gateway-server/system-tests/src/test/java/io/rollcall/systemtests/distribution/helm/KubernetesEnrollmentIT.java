@@ -3,7 +3,6 @@ package io.rollcall.systemtests.distribution.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.distribution.Distribution;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Follows docs/guides/kubernetes.md in a real {@link Cluster}, from {@code rollcall-gateway init} to the examples. */
 @Tag("long")

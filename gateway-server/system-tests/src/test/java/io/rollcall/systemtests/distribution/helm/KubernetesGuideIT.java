@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.Script.Result;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Follows docs/guides/identity.md, and the operations in kubernetes.md, with both forms of the chart. The
@@ -263,24 +263,24 @@ class KubernetesGuideIT {
         JsonNode services = cluster.get("rollcall", "services -l " + selector).get("items");
         assertThat(services).as("each pod is scraped once").hasSize(1);
         assertThat(services.at("/0/metadata/labels")
-                        .path(monitor.get("jobLabel").asText())
-                        .asText())
+                        .path(monitor.get("jobLabel").asString())
+                        .asString())
                 .isEqualTo("rollcall");
         JsonNode endpoint = monitor.at("/endpoints/0");
         assertThat(services.at("/0/spec/ports").findValues("name")).contains(endpoint.get("port"));
         assertThat(pod.port(endpoint.get("port"))).isEqualTo(8443);
         assertThat(endpoint.path("honorLabels").asBoolean()).isTrue();
         Path ca = Files.writeString(dir.resolve("scrape-ca.pem"), secret(endpoint.at("/tlsConfig/ca/secret")));
-        String serverName = endpoint.at("/tlsConfig/serverName").asText();
+        String serverName = endpoint.at("/tlsConfig/serverName").asString();
         assertThat(Https.scrape(pod, ca, serverName, secret(endpoint.at("/authorization/credentials"))))
                 .contains("namespace=\"alpha\"");
     }
 
     private String secret(JsonNode selector) throws Exception {
         JsonNode data = cluster.get(
-                        "rollcall", "secrets/" + selector.get("name").asText())
+                        "rollcall", "secrets/" + selector.get("name").asString())
                 .get("data");
-        return new String(data.get(selector.get("key").asText()).binaryValue(), UTF_8);
+        return new String(data.get(selector.get("key").asString()).binaryValue(), UTF_8);
     }
 
     private void assertThatNoGatewayWarned() {

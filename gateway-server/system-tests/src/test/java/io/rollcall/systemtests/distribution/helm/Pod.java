@@ -2,11 +2,11 @@ package io.rollcall.systemtests.distribution.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** A pod that has started in the {@link Cluster}. Its log remains available after the pod is deleted. */
 final class Pod {
@@ -25,7 +25,7 @@ final class Pod {
     }
 
     String address() {
-        return object.at("/status/podIP").asText();
+        return object.at("/status/podIP").asString();
     }
 
     /** Returns the number of a named port of the first container. */
@@ -43,15 +43,15 @@ final class Pod {
     boolean passes(String probe) throws InterruptedException {
         JsonNode get = object.at("/spec/containers/0").get(probe).get("httpGet");
         return Https.probe("https://" + address() + ":" + port(get.get("port"))
-                + get.get("path").asText());
+                + get.get("path").asString());
     }
 
     /** Returns how often the kubelet has restarted the pod's containers. The pod must still exist. */
     int restarts() throws IOException, InterruptedException {
         JsonNode metadata = object.get("metadata");
         JsonNode current = cluster.get(
-                metadata.get("namespace").asText(),
-                "pod/" + metadata.get("name").asText());
+                metadata.get("namespace").asString(),
+                "pod/" + metadata.get("name").asString());
         assertThat(current.at("/metadata/uid")).isEqualTo(metadata.get("uid"));
         return current.findValues("restartCount").stream()
                 .mapToInt(JsonNode::asInt)
