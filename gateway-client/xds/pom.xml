@@ -32,6 +32,14 @@
       <artifactId>grpc-xds</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
   </dependencies>
 
   <!-- These credentials need a plain client, which runs on the application's own gRPC. The jar has a relocated copy of

@@ -117,14 +117,14 @@ use_launcher() {
 # gateway_class_archive [create]: prints the path of the class-data archive with which tests start their gateways, if
 # it exists or can be created. Concurrent callers wait for the one that creates it.
 gateway_class_archive() (
-  local home=$ROOT/gateway-server/distribution/archive target=$ROOT/$GATEWAY/target
+  local home=$ROOT/gateway-server/distribution/archive target=$ROOT/$GATEWAY/target file
   use_launcher "$GATEWAY"
   prepare_java
-  archive=$target/classes-$(class_cache_key "$jars" "${jar_files[@]}").jsa
-  if [[ $# -gt 0 && ! -e $archive ]]; then
+  file=$target/classes-$(class_cache_key "$jars" "${jar_files[@]}").jsa
+  if [[ $# -gt 0 && ! -e $file ]]; then
     exec 9<"$target"
     ! command -v flock >/dev/null || flock 9
-    [[ -e $archive ]] || (create_gateway_archive "$jars" "$archive") >&2 9<&- || true
+    [[ -e $file ]] || (create_gateway_archive "$jars" "$file") >&2 9<&- || true
   fi
-  [[ ! -e $archive ]] || echo "$archive"
+  [[ ! -e $file ]] || echo "$file"
 )

@@ -45,7 +45,7 @@ dump_classes() {
 create_gateway_archive() {
   # These variables may name a Java agent or a fixed port for the real gateway, which the temporary one must not use.
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  gateway='' waited=0 main=io.rollcall.server.app.command.Main
+  gateway_pid='' waited=0 main=io.rollcall.server.app.command.Main
   # The scratch directory is not in /tmp, because the gateway loads native libraries from it, and /tmp may be noexec.
   scratch=$(mktemp -d "${2%/*}/classes-XXXXXX")
   # The temporary configuration is in /tmp if possible. When run as root, "init" refuses to write below another user's
@@ -59,9 +59,9 @@ create_gateway_archive() {
   "$java" "@$home/lib/tool.options" "-Djava.io.tmpdir=$scratch" "-XX:DumpLoadedClassList=$scratch/list" -cp "$1" $main \
     serve --config "$setup/conf/gateway.yaml" --host 127.0.0.1 --port 0 --console-port 0 --enroll-port 0 \
     >"$scratch/output" 2>&1 &
-  gateway=$!
+  gateway_pid=$!
   until grep -q '^Gateway ready' "$scratch/output"; do
-    if [ "$waited" -ge 120 ] || ! kill -0 "$gateway" 2>/dev/null; then abort "start a temporary gateway"; fi
+    if [ "$waited" -ge 120 ] || ! kill -0 "$gateway_pid" 2>/dev/null; then abort "start a temporary gateway"; fi
     sleep 1
     waited=$((waited + 1))
   done
@@ -84,8 +84,8 @@ abort() {
 }
 
 stop_gateway() {
-  [ -z "$gateway" ] || { kill "$gateway" 2>/dev/null && wait "$gateway"; } || true
-  gateway=
+  [ -z "$gateway_pid" ] || { kill "$gateway_pid" 2>/dev/null && wait "$gateway_pid"; } || true
+  gateway_pid=
 }
 
 # protect_directory PATH USER_ID: creates the directory if it is missing, and fails if anyone but that user and root could
