@@ -15,6 +15,7 @@
     @if(layout.live())
         <script type="module" src="${layout.assets().path("live.js")}"></script>
         <script type="module" src="${layout.assets().path("filter.js")}"></script>
+        <script type="module" src="${layout.assets().path("search.js")}"></script>
         <script type="module" src="${layout.assets().path("select.js")}"></script>
     @else
         <script type="module" src="${layout.assets().path("scopes.js")}"></script>

@@ -108,10 +108,11 @@
                     by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
             <dt>Client version</dt><dd>@if(node.details().clientVersion() == null)<span
                     class="muted">unknown</span>@else${node.details().clientVersion()}@endif</dd>
+            @if(node.claim().isPresent())
             <dt>Reported leader</dt><dd data-testid="claim">
-                @if(node.claim().isPresent())@template.part.claim(claim = node.claim().get())<span class="muted">,
-                    ${Durations.ago(node.claim().get().at(), model.now())}</span>@else<span class="muted">none
-                    since the gateway started</span>@endif</dd>
+                @template.part.claim(claim = node.claim().get())<span class="muted">,
+                    ${Durations.ago(node.claim().get().at(), model.now())}</span></dd>
+            @endif
             <dt>Capabilities</dt>
             <dd>
                 @if(node.details().capabilities().isEmpty())<span class="muted">none</span>@endif

@@ -78,11 +78,11 @@
             !{String caller = EventsModel.caller(event);}
             <li>
                 @if(event.isCallerUnverified())<span class="muted">claims to be</span>@endif
-                <a href="${event.path()}">${event.caller().isEmpty() ? "unknown" : caller}</a>
-                <span class="mono">${event.host()}</span>
+                <a href="${event.path()}">${event.request().caller().isEmpty() ? "unknown" : caller}</a>
+                <span class="mono">${event.request().host()}</span>
                 <span class="muted">${Durations.ago(event.time(), model.now())}</span>
                 @if(model.mayBlock(event))
-                    <a href="${CertificateLinks.block(caller, event.certificate())}">Block certificate…</a>
+                    <a href="${CertificateLinks.block(caller, event.request().certificate())}">Block certificate…</a>
                 @endif
             </li>
         @endfor
@@ -103,11 +103,11 @@
     <ul class="event-list">
         @for(var event : model.reloads())
         <li>@template.part.ago(time = event.time(), now = model.now())
-            <span>@template.part.status(style = event.reason().isEmpty() ? "active" : "failed",
-                    label = event.reason().isEmpty() ? "reloaded" : "failed")
+            <span>@template.part.status(style = event.failure().reason().isEmpty() ? "active" : "failed",
+                    label = event.failure().reason().isEmpty() ? "reloaded" : "failed")
                 <a href="${event.path()}">${event.namespace().isEmpty() ? "gateway" : event.namespace()}:
-                    ${event.descriptions().get(0)}</a>@if(!event.message().isEmpty())
-                <span class="muted">${event.message()}</span>@endif</span></li>
+                    ${event.details().descriptions().get(0)}</a>@if(!event.details().message().isEmpty())
+                <span class="muted">${event.details().message()}</span>@endif</span></li>
         @endfor
     </ul>
     @endif

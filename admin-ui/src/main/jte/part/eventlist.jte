@@ -1,9 +1,12 @@
+@import io.rollcall.server.admin.view.EventPage
 @import io.rollcall.server.admin.view.FoldedEvents
 @import io.rollcall.server.admin.web.Parameters
 @import java.time.Instant
 @param FoldedEvents events
 @param Instant now
-@if(events.rows().isEmpty())
+@if(events.coverage().stop() == EventPage.Stop.UNREADABLE)
+<p class="muted">The audit log cannot be read.</p>
+@elseif(events.rows().isEmpty())
 <p class="muted">No recent changes or actions.</p>
 @else
 !{var epochs = events.byEpoch();}
@@ -12,9 +15,11 @@
 <ul class="event-list">
     @for(var row : rows)
     !{var event = row.newest();}
-    <li data-severity="${event.severity().map(Parameters::enumValue).orElse(null)}">
-        @template.part.ago(time = event.time(), now = now)
-        @if(event.severity().isPresent())@template.part.severity(severity = event.severity().get())
+    !{var severity = event.details().severity();}
+    <li data-severity="${severity.map(Parameters::enumValue).orElse(null)}">
+        @if(event.source().isTimeKnown())@template.part.ago(time = event.time(), now = now)
+        @else<span class="muted">earlier</span>@endif
+        @if(severity.isPresent())@template.part.severity(severity = severity.get())
         @endif<a id="event-${event.id().toString()}"
             href="${event.path()}">${event.summary()}</a>@template.part.repeats(row = row)</li>
     @endfor

@@ -34,7 +34,7 @@ public class GeneratedClientCalls {
         assertThat(new NodesApi(client).listTargets(NAME, null, null)).hasSize(1);
         assertThat(new GatewayApi(client).listGateways().getGateways()).isNotEmpty();
         OffsetDateTime from = OffsetDateTime.parse("2020-01-01T00:00:00+02:00");
-        EventList events = new SecurityApi(client).listAuditEvents(NAME, null, null, null, null, from, null, null, null, null, null);
+        EventList events = new SecurityApi(client).listAuditEvents(NAME, null, null, null, null, from, null, null, null, null, null, null, null);
         assertThat(events.getEvents()).isNotEmpty();
 
         ApiException refusal = catchThrowableOfType(ApiException.class, () -> new TeamsApi(client).getTeam("none", null));

@@ -11,11 +11,21 @@ public final class EventTypes {
 
     /**
      * @param since The time back to which events were searched.
+     * @param sharedSince Set if changes that other gateways made before this time are missing.
+     * @param next Set if there is more to search, even if no events were found yet. Pass it as before.
      * @param auditHead Null unless the token has a role in all namespaces.
      */
     public record EventList(
             @Nullable Instant since,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Instant sharedSince,
+
             boolean hasOlder,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String next,
+
             @Nullable String auditHead,
             List<Event> events) {}
 
@@ -23,6 +33,8 @@ public final class EventTypes {
      * @param line Null unless the token has a role in all namespaces.
      * @param actionId The ID that the records of one action share, or empty.
      * @param nodes All nodes that the event concerns.
+     * @param changeCause Why the registry has changed, such as eviction or metadata_update. The value is unknown if an
+     *     earlier release made the change at another gateway. The change then happened before the event's time.
      * @param repeats Set only with fold, if the event stands for several.
      */
     public record Event(
@@ -60,13 +72,22 @@ public final class EventTypes {
             String origin,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String changeCause,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             Repeats repeats) {}
 
     /**
      * @param count The number of events, including the latest.
      * @param since The time of the first.
+     * @param isCutOff Set if the next page may have further repeats.
      */
-    public record Repeats(int count, Instant since) {}
+    public record Repeats(
+            int count,
+            Instant since,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Boolean isCutOff) {}
 
     /**
      * @param recordedSince Before this time, the absence of an incident means nothing.

@@ -88,7 +88,7 @@ public final class Durations {
             // Omit the decimal for whole seconds, so that a configured timeout is shown as "5 s" rather than "5.0 s".
             return millis % 1_000 == 0 ? seconds + " s" : seconds + "." + millis % 1_000 / 100 + " s";
         }
-        if (seconds < 100) {
+        if (seconds < 120) { // "1 min" would look shorter than "98 s".
             return seconds + " s";
         }
         long minutes = seconds / 60;

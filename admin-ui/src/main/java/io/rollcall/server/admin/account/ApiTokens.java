@@ -108,6 +108,14 @@ public final class ApiTokens {
         return tokens.get(Secrets.fingerprint(secret)).flatMap(this::ifValid);
     }
 
+    /**
+     * Returns the {@linkplain ApiToken#userName user name} of the token with this secret, even if it has expired or was
+     * revoked. Returns empty if no record of it is left.
+     */
+    public Optional<String> userNameOf(String secret) {
+        return tokens.get(Secrets.fingerprint(secret)).map(ApiToken::userName);
+    }
+
     private Optional<ApiToken> ifValid(ApiToken stored) {
         return owners.current(stored).filter(token -> token.isValid(clock.instant()));
     }

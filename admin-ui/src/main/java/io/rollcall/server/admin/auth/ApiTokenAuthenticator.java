@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
 import io.rollcall.process.Build;
+import io.rollcall.server.access.https.BearerHeader;
 import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
@@ -100,12 +101,16 @@ public final class ApiTokenAuthenticator {
      */
     public HttpStatus recordFailure(Context ctx) {
         String address = ctx.req().getRemoteAddr();
+        // Name a token that has ended, so that an administrator can find the job that still uses it.
+        String caller = BearerHeader.token(ctx.header(Header.AUTHORIZATION))
+                .flatMap(tokens::userNameOf)
+                .orElse("");
         Optional<Duration> wait = failures.attempt(ClientNetwork.of(address));
         if (wait.isEmpty()) {
-            audit.signInRefused(new Sender("", address), RefusalReason.UNKNOWN_TOKEN);
+            audit.signInRefused(new Sender(caller, address), RefusalReason.UNKNOWN_TOKEN);
             return HttpStatus.UNAUTHORIZED;
         }
-        audit.signInRefused(new Sender("", address), RefusalReason.TOO_MANY_ATTEMPTS);
+        audit.signInRefused(new Sender(caller, address), RefusalReason.TOO_MANY_ATTEMPTS);
         ctx.header("Retry-After", Long.toString(FailureCounter.seconds(wait.get())));
         return HttpStatus.TOO_MANY_REQUESTS;
     }

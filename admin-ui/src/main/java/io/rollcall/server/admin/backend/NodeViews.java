@@ -12,7 +12,6 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.BootstrapPolicy;
-import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -37,14 +36,7 @@ public record NodeViews(
 
     public NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
         Instant now = clock.instant();
-        Instant renewal = leases.lastSeen(namespace, node, now);
-        // A restart renews the lease of a suspected node. Its departure still has the time of the suspicion.
-        Instant lastSeen = state.endedSessions()
-                .departureOf(node.id())
-                .filter(departure -> !node.isLive() && departure.kind() == Departure.Kind.SILENT)
-                .map(Departure::since)
-                .filter(since -> since.isBefore(renewal) && since.isAfter(node.joinedAt()))
-                .orElse(renewal);
+        Instant lastSeen = leases.lastSeen(namespace, node, now);
         Session bootstrapNode = state.bootstrap().bootstrapNode();
         return new NodeView(
                 node,

@@ -2,6 +2,7 @@ package io.rollcall.server.admin.event;
 
 import io.rollcall.admin.SecurityTypes.RefusalCount;
 import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
@@ -12,6 +13,7 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -37,8 +39,7 @@ public final class EventFacade {
             return backend.events().find(query);
         }
         EventPage page = backend.events().find(query.within(access.namespaces().keySet()));
-        return new EventPage(
-                page.events().stream().map(GatewayEvent::redacted).toList(), page.hasOlder(), page.since());
+        return new EventPage(page.events().stream().map(GatewayEvent::redacted).toList(), page.next(), page.coverage());
     }
 
     /**
@@ -53,9 +54,9 @@ public final class EventFacade {
      * the query's filters or its limit may exclude.
      */
     public FoldedEvents foldedWithEpochs(EventQuery query) {
-        EventQuery changes = EventQuery.newest(MAX_EPOCH_CHANGES)
-                .inNamespace(query.namespace().orElseThrow())
-                .ofKind(EventKind.CHANGE)
+        EventQuery changes = EventQuery.newest(
+                        MAX_EPOCH_CHANGES, EventFilter.ALL.ofKinds(Set.of(EventKind.CHANGE), false))
+                .inNamespace(query.filter().namespace().orElseThrow())
                 .olderThan(query.end())
                 .as(query.view());
         EventQuery visible = access.canViewAll()
@@ -82,9 +83,10 @@ public final class EventFacade {
         if (access.canViewAll()) {
             return backend.events().refusalCounts();
         }
-        return find(EventQuery.newest(Integer.MAX_VALUE).ofKind(EventKind.REFUSAL)).events().stream()
-                .filter(event -> !event.reason().isEmpty())
-                .collect(Collectors.groupingBy(GatewayEvent::reason, TreeMap::new, Collectors.toList()))
+        return find(EventQuery.newest(Integer.MAX_VALUE, EventFilter.ALL.ofKind(EventKind.REFUSAL))).events().stream()
+                .map(GatewayEvent::failure)
+                .filter(failure -> !failure.reason().isEmpty())
+                .collect(Collectors.groupingBy(GatewayEvent.Failure::reason, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(same -> new RefusalCount(

@@ -5,6 +5,7 @@ import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventPeriod;
@@ -13,6 +14,7 @@ import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
+import java.time.LocalTime;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -37,22 +39,28 @@ final class EventRequests {
     /**
      * Parses the query parameters that filter a list of events.
      *
-     * @param defaultKinds the kinds of events to list if the request has neither a {@code kind} nor a {@code reason}
-     *     parameter
+     * @param defaults has the kinds to list if the request has neither a {@code kind} nor a {@code reason}, and says
+     *     whether to list updates if it has no parameter {@code updates}
      * @param defaultSize the page size to use if the request has no {@code size} parameter
      */
-    static EventQuery query(Context ctx, Set<EventKind> defaultKinds, int defaultSize, int maxSize) {
+    static EventQuery query(Context ctx, EventFilter defaults, int defaultSize, int maxSize) {
         Parameters parameters = new Parameters(ctx);
         int node = parameters.number("node", -1, 0, Integer.MAX_VALUE);
         String reason = parameters.text("reason");
-        return new EventQuery(
-                Optional.empty(),
+        EventFilter filter = new EventFilter(
                 Optional.of(parameters.text("namespace")).filter(name -> !name.isEmpty()),
-                parameters.choice("kind", KINDS).orElse(reason.isEmpty() ? defaultKinds : EventKind.ALL),
+                parameters.choice("kind", KINDS).orElse(reason.isEmpty() ? defaults.kinds() : EventKind.ALL),
+                parameters.text("updates").isEmpty() ? defaults.hasUpdates() : parameters.flag("updates"),
                 node < 0 ? OptionalInt.empty() : OptionalInt.of(node),
+                parameters.positive("epoch"),
                 reason,
                 parameters.text("text"),
-                new EventPeriod(parameters.instant("from"), parameters.instant("to")),
+                new EventPeriod(
+                        parameters.dateOrInstant("from", LocalTime.MIN),
+                        parameters.dateOrInstant("to", LocalTime.MAX)));
+        return new EventQuery(
+                filter,
+                Optional.empty(),
                 before(parameters.text("before")),
                 parameters.number("size", defaultSize, 1, maxSize),
                 EventView.RECORDS);
@@ -61,7 +69,7 @@ final class EventRequests {
     private static Optional<EventId> before(String text) {
         Optional<EventId> id = EventId.parse(text);
         if (id.isEmpty() && !text.isEmpty()) {
-            throw new BadRequestResponse("before: " + text + " (expected: the ID of an event)");
+            throw new BadRequestResponse("before: " + text + " (expected: the ID of an event, or the field next)");
         }
         return id;
     }
@@ -82,20 +90,24 @@ final class EventRequests {
     /** Like {@link #event}, but returns the later record of an action's outcome if there is one. */
     static GatewayEvent outcome(Context ctx) {
         GatewayEvent event = event(ctx);
-        if (event.actionId().isEmpty() || !event.reason().isEmpty()) {
+        if (event.request().actionId().isEmpty() || !event.failure().reason().isEmpty()) {
             return event;
         }
-        EventQuery sameAction = EventQuery.newest(1)
+        EventFilter sameAction = EventFilter.ALL
                 .inNamespace(event.id().namespace())
                 .ofKind(EventKind.ACTION)
-                .withText(event.actionId())
-                .olderThan(new EventId("", event.id().number() + ConsoleAudit.MAX_RUN_TIME.toMillis() * 1_000));
+                .withText(event.request().actionId())
+                .during(new EventPeriod(
+                        Optional.of(event.id().time()),
+                        Optional.of(event.id().time().plus(ConsoleAudit.MAX_RUN_TIME))));
         return new EventFacade(Viewer.of(ctx).facade())
-                .find(sameAction).events().stream().findFirst().orElse(event);
+                .find(EventQuery.newest(1, sameAction)).events().stream()
+                        .findFirst()
+                        .orElse(event);
     }
 
     private static Optional<GatewayEvent> find(EventFacade log, EventId id) {
-        EventQuery query = EventQuery.newest(1)
+        EventQuery query = EventQuery.newest(1, EventFilter.ALL)
                 .inNamespace(id.namespace())
                 .olderThan(new EventId(id.namespace(), id.number() + 1));
         return log.find(query).events().stream()

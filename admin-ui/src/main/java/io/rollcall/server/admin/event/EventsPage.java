@@ -1,8 +1,9 @@
 package io.rollcall.server.admin.event;
 
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
 import io.rollcall.server.admin.gateway.GatewayFacade;
-import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
@@ -26,16 +27,20 @@ public record EventsPage(Pages pages, Clock clock) {
 
     public void register(RoutesConfig routes) {
         routes.get("/events", ctx -> {
-            EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
+            EventQuery query = query(ctx);
             pages.renderLive(ctx, () -> listView(Viewer.of(ctx).facade(), query.as(EventView.OUTCOMES)));
         });
         routes.get("/namespaces/{name}/events", ctx -> {
-            EventQuery query = EventRequests.query(ctx, EventKind.ACTIVITY, PAGE_SIZE, MAX_PAGE_SIZE);
+            EventQuery query = query(ctx);
             pages.renderLive(ctx, () -> tabView(Viewer.of(ctx), ctx.pathParam("name"), query));
         });
         routes.get(
                 "/events/{event}",
                 ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).facade(), EventRequests.outcome(ctx))));
+    }
+
+    private static EventQuery query(Context ctx) {
+        return EventRequests.query(ctx, EventFilter.ALL.ofActivity(), PAGE_SIZE, MAX_PAGE_SIZE);
     }
 
     private View listView(AdminFacade facade, EventQuery query) {

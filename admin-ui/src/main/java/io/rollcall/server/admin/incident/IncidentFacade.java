@@ -43,13 +43,13 @@ public final class IncidentFacade {
      * Those that ended before {@code from} are omitted.
      */
     public IncidentReport ofAll(Instant from, int limit) {
-        return report(visibleLogs(), Instant.MIN, period -> period.lastsBeyond(from), limit);
+        return report(visibleLogs(), firstCreation(), period -> period.lastsBeyond(from), limit);
     }
 
     /** Like {@link #ofAll}, but omits the periods that are still ongoing. They do not count toward the limit. */
     public IncidentReport endedAfter(Instant from, int limit) {
         return report(
-                visibleLogs(), Instant.MIN, period -> period.end().isPresent() && period.lastsBeyond(from), limit);
+                visibleLogs(), firstCreation(), period -> period.end().isPresent() && period.lastsBeyond(from), limit);
     }
 
     /** Counts the incidents of the user's namespaces that have not ended before {@code from}. */
@@ -83,10 +83,19 @@ public final class IncidentFacade {
     }
 
     private Instant completeSince(IncidentLog log) {
-        return Optional.ofNullable(log.droppedUntil())
-                .or(() -> backend.managed()
-                        .find(log.namespace().name())
-                        .map(managed -> managed.issuance().createdAt()))
+        return Optional.ofNullable(log.droppedUntil()).orElseGet(() -> creation(log));
+    }
+
+    /** Returns when the oldest of the user's namespaces was created. An earlier gap has hidden none of their incidents. */
+    private Instant firstCreation() {
+        return visibleLogs().map(this::creation).min(Comparator.naturalOrder()).orElse(Instant.MIN);
+    }
+
+    private Instant creation(IncidentLog log) {
+        return backend.tenants()
+                .namespaces()
+                .find(log.namespace().name())
+                .flatMap(NamespaceRecord::creation)
                 .orElse(Instant.MIN);
     }
 
@@ -96,8 +105,8 @@ public final class IncidentFacade {
         Stream<Period> incidents = logs.flatMap(log -> log.incidents().stream()
                 .map(incident -> Period.of(log.namespace().name(), incident)));
         Stream<Period> gaps = backend.tenants().observedTime().gaps(now).stream()
-                .map(Period::of)
-                .filter(gap -> gap.lastsBeyond(completeSince));
+                .flatMap(gap -> gap.after(completeSince).stream())
+                .map(Period::of);
         List<Period> newest =
                 Stream.concat(incidents, gaps).filter(filter).collect(Comparators.greatest(limit + 1, BY_END));
         return new IncidentReport(

@@ -167,8 +167,8 @@ final class NamespaceJson {
                 history.leaders().stream().map(NamespaceJson::leader).toList(),
                 history.joined().values().asList(),
                 history.left().values().asList(),
-                history.ready().values().asList(),
-                history.failed().values().asList());
+                history.counts().ready().values().asList(),
+                history.counts().failed().values().asList());
     }
 
     private static ClusterTypes.LeaderSpan leader(LeaderSpan span) {

@@ -9,7 +9,7 @@ import io.rollcall.server.admin.node.NodeSelection;
 import io.rollcall.server.admin.node.NodeTableQuery;
 import io.rollcall.server.admin.run.RunFacade;
 import io.rollcall.server.admin.run.RunTable;
-import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayView;
@@ -67,9 +67,8 @@ public record NamespacePage(Pages pages, Clock clock) {
                         now),
                 new NamespaceFacade(facade).quotas(name),
                 new EventFacade(facade)
-                        .folded(EventQuery.newest(MAX_CHANGES)
+                        .folded(EventQuery.newest(MAX_CHANGES, EventFilter.ALL.ofActivity())
                                 .inNamespace(name)
-                                .ofKinds(EventKind.ACTIVITY)
                                 .as(EventView.HISTORY)),
                 FleetMap.of(
                         RingDiagram.fits(detail.summary().cluster()) ? List.of() : List.of(detail.summary()), charts),

@@ -2,7 +2,6 @@ package io.rollcall.server.admin.namespace;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.rollcall.protocol.NodeState;
@@ -90,8 +89,10 @@ public record Timeline(
         if (history == null) {
             return Optional.empty();
         }
-        List<Step> steps = steps(history, charts.gatewayHistory().interval(), summary.cluster(), now);
-        Instant recordedSince = steps.getFirst().from();
+        Duration interval = charts.gatewayHistory().interval();
+        List<Step> steps = steps(history, interval, summary.cluster(), now);
+        Instant recordedSince = history.sampledAt()
+                .minus(interval.multipliedBy(history.counts().ready().size()));
         Instant end = steps.getLast().until();
         // A short run may fall between two samples.
         Optional<Instant> start = Streams.concat(
@@ -115,31 +116,38 @@ public record Timeline(
                         incidentBands(incidents, axis)));
     }
 
-    /** Each sample stands for the interval that it ends, and the present counts for the current interval. */
-    private static List<Step> steps(NamespaceHistory history, Duration interval, ClusterHealth cluster, Instant now) {
+    /**
+     * Each sample lasts from the change that led to it until the next step. The present counts follow the last sample in
+     * the same way.
+     */
+    static List<Step> steps(NamespaceHistory history, Duration interval, ClusterHealth cluster, Instant now) {
         List<Step> steps = new ArrayList<>();
+        NamespaceHistory.Counts counts = history.counts();
         Instant sampledAt = history.sampledAt();
-        int samples = history.ready().size();
+        int samples = counts.ready().size();
         for (int i = 0; i < samples; i++) {
-            Instant from = sampledAt.minus(interval.multipliedBy(samples - i));
+            Instant taken = sampledAt.minus(interval.multipliedBy(samples - 1 - i));
+            Instant changed = taken.minusMillis(counts.ageMillis().get(i));
+            Instant from = Comparators.max(changed, taken.minus(interval));
             append(
                     steps,
-                    new Step(
-                            from,
-                            from.plus(interval),
-                            history.ready().get(i),
-                            history.failed().get(i)));
+                    new Step(from, taken, counts.ready().get(i), counts.failed().get(i)));
         }
         Instant end = Comparators.max(now, sampledAt.plus(interval));
-        append(steps, new Step(sampledAt, end, cluster.ready(), cluster.count(NodeState.FAILED)));
+        Instant from = Comparators.min(Comparators.max(sampledAt, counts.changedAt()), Comparators.max(sampledAt, now));
+        append(steps, new Step(from, end, cluster.ready(), cluster.count(NodeState.FAILED)));
         return steps;
     }
 
     private static void append(List<Step> steps, Step next) {
-        Step last = Iterables.getLast(steps, null);
-        if (last != null && last.ready() == next.ready() && last.failed() == next.failed()) {
-            steps.set(steps.size() - 1, new Step(last.from(), next.until(), last.ready(), last.failed()));
-        } else {
+        if (steps.isEmpty()) {
+            steps.add(next);
+            return;
+        }
+        Step last = steps.removeLast();
+        boolean isSame = last.ready() == next.ready() && last.failed() == next.failed();
+        steps.add(new Step(last.from(), isSame ? next.until() : next.from(), last.ready(), last.failed()));
+        if (!isSame) {
             steps.add(next);
         }
     }

@@ -17,6 +17,7 @@ import io.rollcall.server.admin.web.ApiEquivalent;
 import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.admin.web.ShellCommand;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Silence;
 import io.rollcall.server.registry.advice.Issue;
 import io.rollcall.server.registry.health.NodeHealth;
 import io.rollcall.server.tenant.blocklist.CertificateBlock;
@@ -108,6 +109,11 @@ public record NodeModel(
         }
         NodeReport details = report.get();
         NodeView node = details.node();
+        Silence silence = node.entry().silence();
+        if (silence != null && silence.wasKilled()) {
+            return "Another node on the same machine found that this node's process had been killed. Other nodes no"
+                    + " longer see it.";
+        }
         String heartbeatAge = Formats.age(node.heartbeatAge());
         String timeout = Durations.describe(details.nodeTimeout());
         boolean hasFailedSinceStart =

@@ -7,7 +7,7 @@ import io.rollcall.server.admin.event.EventFacade;
 import io.rollcall.server.admin.security.SecurityFacade;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
-import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.FoldedEvents;
@@ -54,11 +54,9 @@ public record NodePage(Pages pages, boolean isClustered, Clock clock) {
 
     private View view(Viewer viewer, String namespace, int id) {
         AdminFacade facade = viewer.facade();
-        EventQuery nodeEvents = EventQuery.newest(MAX_EVENTS)
-                .inNamespace(namespace)
-                .aboutNode(id)
-                .as(EventView.HISTORY);
-        FoldedEvents events = new EventFacade(facade).foldedWithEpochs(nodeEvents.ofKinds(EventKind.ACTIVITY));
+        EventFilter ofNode = EventFilter.ALL.inNamespace(namespace).aboutNode(id);
+        EventQuery nodeEvents = EventQuery.newest(MAX_EVENTS, ofNode).as(EventView.HISTORY);
+        FoldedEvents events = new EventFacade(facade).foldedWithEpochs(nodeEvents.with(ofNode.ofActivity()));
         Optional<NodeReport> report = new NodeFacade(facade).report(namespace, id);
         Optional<ManagedNamespace> managed = facade.managed(namespace);
         Optional<NodeRow> row = new NodeFacade(facade).row(namespace, IdentityName.node(id));

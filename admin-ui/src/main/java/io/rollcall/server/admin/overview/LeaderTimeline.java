@@ -3,8 +3,8 @@ package io.rollcall.server.admin.overview;
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.naturalOrder;
 
-import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.web.chart.Band;
 import io.rollcall.server.admin.web.chart.ChartFacade;
 import io.rollcall.server.admin.web.chart.LeaderBands;
@@ -37,13 +37,14 @@ public record LeaderTimeline(TimeAxis axis, List<Row> rows, int more) {
         }
     }
 
-    static LeaderTimeline of(Map<String, NamespaceHistory> histories, ChartFacade facade, Instant now) {
+    static LeaderTimeline of(List<NamespaceSummary> namespaces, ChartFacade facade, Instant now) {
         Map<String, List<LeaderSpan>> withLeaders = new TreeMap<>();
-        histories.forEach((name, history) -> {
-            if (history.leaders().stream().anyMatch(span -> span.node().isPresent())) {
-                withLeaders.put(name, history.leaders());
+        for (NamespaceSummary namespace : namespaces) {
+            List<LeaderSpan> spans = facade.leaders(namespace.name());
+            if (spans.stream().anyMatch(span -> span.node().isPresent())) {
+                withLeaders.put(namespace.name(), spans);
             }
-        });
+        }
         Instant earliest = withLeaders.values().stream()
                 .map(spans -> spans.getFirst().since())
                 .min(naturalOrder())

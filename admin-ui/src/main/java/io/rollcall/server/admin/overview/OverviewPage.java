@@ -5,7 +5,6 @@ import io.rollcall.server.admin.gateway.GatewayFacade;
 import io.rollcall.server.admin.incident.IncidentFacade;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.GatewayView;
-import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -19,9 +18,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Serves {@code /}, which shows totals, issues, past incidents, the fleet map (a grid with one cell per node) and the
@@ -48,7 +45,6 @@ public record OverviewPage(Pages pages, Clock clock) {
         GatewayView gateway = facade.gateway();
         List<NamespaceSummary> namespaces = facade.summaries();
         ChartFacade charts = new ChartFacade(facade);
-        Map<String, NamespaceHistory> histories = histories(namespaces, charts);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
         Optional<BackupView> backup = new GatewayFacade(facade).backup();
         GatewayFigures figures = new GatewayFigures(gateway, charts.gatewayHistory(), backup);
@@ -72,19 +68,11 @@ public record OverviewPage(Pages pages, Clock clock) {
                 // draws into the container.
                 new Part("overview-map", "overview/map.jte", !isEmpty),
                 new Part("overview-cells", "fleet/cells.jte", FleetMap.of(inMapOrder(namespaces), charts)),
-                new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, charts, now)),
+                new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(namespaces, charts, now)),
                 new Part("overview-foot", "overview/foot.jte", figures));
     }
 
     private static List<NamespaceSummary> inMapOrder(List<NamespaceSummary> namespaces) {
         return namespaces.stream().sorted(MAP_ORDER).toList();
-    }
-
-    private static Map<String, NamespaceHistory> histories(List<NamespaceSummary> namespaces, ChartFacade charts) {
-        Map<String, NamespaceHistory> histories = new TreeMap<>();
-        for (NamespaceSummary namespace : namespaces) {
-            charts.history(namespace.name()).ifPresent(found -> histories.put(namespace.name(), found));
-        }
-        return histories;
     }
 }

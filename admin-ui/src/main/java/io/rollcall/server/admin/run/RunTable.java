@@ -39,13 +39,15 @@ public record RunTable(String namespace, List<Row> rows) {
     /** @param runs the namespace's runs, newest first */
     public static RunTable of(NamespaceSummary namespace, List<Run> runs, Instant now) {
         List<Row> rows = new ArrayList<>();
-        // A run's last events may follow its end, as when a lease expires. They precede the next run, however.
+        // The last events of a run that has failed may follow its end, as when a lease expires. They precede the next
+        // run, however.
         String until = "";
         for (Run run : namespace.epoch() > 1 ? runs : List.<Run>of()) {
             Instant start = run.start().truncatedTo(ChronoUnit.SECONDS);
             QueryString period = new QueryString()
+                    .with("epoch", Long.toString(run.epoch()))
                     .with("from", start.minusSeconds(1).toString())
-                    .with("to", until);
+                    .with("to", run.outcome() == Run.Outcome.FINISHED ? String.valueOf(run.end()) : until);
             String duration = run.duration(now).map(Durations::describe).orElse("");
             rows.add(new Row(run, duration, "/namespaces/" + namespace.name() + "/events" + period));
             until = start.plusSeconds(1).toString();

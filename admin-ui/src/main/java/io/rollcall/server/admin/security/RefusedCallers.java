@@ -17,6 +17,9 @@ public record RefusedCallers(RefusalCount reason, List<GatewayEvent> latest) {
     public List<String> remedies() {
         return latest.isEmpty()
                 ? List.of(reason.remedy())
-                : latest.stream().map(GatewayEvent::remedy).distinct().toList();
+                : latest.stream()
+                        .map(event -> event.failure().remedy())
+                        .distinct()
+                        .toList();
     }
 }

@@ -5,6 +5,7 @@ import io.rollcall.server.admin.event.EventsModel;
 import io.rollcall.server.admin.gateway.GatewayFacade;
 import io.rollcall.server.admin.view.BackupView;
 import io.rollcall.server.admin.view.CertificateValidity;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
@@ -64,7 +65,7 @@ public record SecurityModel(
     }
 
     private static List<GatewayEvent> newest(EventFacade log, EventKind kind, int limit) {
-        return log.find(EventQuery.newest(limit).ofKind(kind)).events();
+        return log.find(EventQuery.newest(limit, EventFilter.ALL.ofKind(kind))).events();
     }
 
     /** Returns the certificates that have expired or expire soon. */
@@ -84,22 +85,24 @@ public record SecurityModel(
      * verified and must not be blocked yet.
      */
     public boolean mayBlock(GatewayEvent refused) {
-        return refused.caller().startsWith("spiffe://")
-                && !refused.certificate().isEmpty()
+        return refused.request().caller().startsWith("spiffe://")
+                && !refused.request().certificate().isEmpty()
                 && !refused.isCallerUnverified()
                 && blockable.contains(refused.namespace())
-                && !refused.isOfDeletedNamespace()
+                && !refused.source().isOfDeletedNamespace()
                 && blocks.stream()
                         .map(CertificateBlock::certificate)
-                        .noneMatch(blocked -> blocked.serial().equals(refused.certificate())
-                                && blocked.member().equals(EventsModel.caller(refused)));
+                        .noneMatch(blocked ->
+                                blocked.serial().equals(refused.request().certificate())
+                                        && blocked.member().equals(EventsModel.caller(refused)));
     }
 
     private static List<GatewayEvent> latestByCaller(List<GatewayEvent> refusals, String reason) {
         Map<String, GatewayEvent> byCaller = new LinkedHashMap<>();
         refusals.stream()
-                .filter(event -> event.reason().equals(reason))
-                .forEach(event -> byCaller.putIfAbsent(event.caller() + " " + event.host(), event));
+                .filter(event -> event.failure().reason().equals(reason))
+                .forEach(event -> byCaller.putIfAbsent(
+                        event.request().caller() + " " + event.request().host(), event));
         return byCaller.values().stream().limit(MAX_CALLERS).toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.view;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -27,6 +28,11 @@ public record EventId(String namespace, long number) implements Comparable<Event
         return parts.matches()
                 ? Optional.of(new EventId(parts.group(1), Long.parseLong(parts.group(2))))
                 : Optional.empty();
+    }
+
+    /** Returns the time that this ID stands for, in whole milliseconds. */
+    public Instant time() {
+        return Instant.ofEpochMilli(number / 1_000);
     }
 
     @Override

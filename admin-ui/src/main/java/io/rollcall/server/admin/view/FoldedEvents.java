@@ -1,5 +1,7 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.server.admin.view.EventPage.Coverage;
+import io.rollcall.server.admin.view.EventPage.Stop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,28 +11,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A page of events in which an event and its repeats share one row. Repeats need not be adjacent, because a node that
- * keeps restarting causes several events in turn. Events of different epochs never share a row. The rows are ordered by
- * their newest events. For example, the four events on the left become the two rows on the right:
+ * A page of events in which an event and its repeats share one row. A change of state is folded only with the repeats
+ * that directly precede it, because its order tells the story. Other repeats need not be adjacent, since a refused
+ * client may cause several events in turn. Events of different epochs never share a row, and the rows are ordered by
+ * their newest events:
  *
  * <pre>
- *   04:03 node 2 failed
- *   04:02 node 2 registered          04:03 node 2 failed, 2 times since 04:01
- *   04:01 node 2 failed        ──▶   04:02 node 2 registered, 2 times since 04:00
- *   04:00 node 2 registered
+ *   04:05 node 1 became the leader        04:05 node 1 became the leader
+ *   04:04 node 7 was refused              04:04 node 7 was refused, 2 times since 04:02
+ *   04:03 node 3 became the leader  ──▶   04:03 node 3 became the leader
+ *   04:02 node 7 was refused              04:01 node 1 became the leader
+ *   04:01 node 1 became the leader
  * </pre>
  *
  * @param rows the rows, newest first
- * @param next the cursor for the next page, which lists the events that are older than this ID; empty if there are no
- *     older events
- * @param since see {@link EventPage#since}
+ * @param next see {@link EventPage#next}
  */
-public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Instant> since) {
+public record FoldedEvents(List<Row> rows, Optional<EventId> next, Coverage coverage) {
     /**
      * The longest time between two repeats of an event that still share one row. After a longer pause, the event
      * probably belongs to a new incident.
@@ -45,8 +48,9 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
     /**
      * @param events an event and its earlier repeats, newest first
      * @param epoch the epoch in which the events occurred, or empty if it is unknown
+     * @param isCutOff whether the next page may have further repeats
      */
-    public record Row(List<GatewayEvent> events, Optional<Epoch> epoch) {
+    public record Row(List<GatewayEvent> events, Optional<Epoch> epoch, boolean isCutOff) {
         public Row {
             events = List.copyOf(events);
         }
@@ -73,31 +77,48 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
         int toRead = Math.max(query.limit(), Math.min(query.limit() * EVENTS_PER_ROW, MAX_EVENTS));
         EventPage page = source.apply(query.limitedTo(toRead));
         Map<EventId, Epoch> epochs = Epoch.ofEach(Stream.concat(page.events().stream(), epochChanges.stream()));
+        List<GatewayEvent> events = page.events();
         List<List<GatewayEvent>> rows = new ArrayList<>();
         Map<List<?>, List<GatewayEvent>> oldestRows = new HashMap<>();
-        Optional<EventId> last = Optional.empty();
-        boolean hasOlder = page.hasOlder();
-        for (GatewayEvent event : page.events()) {
+        for (int i = 0; i < events.size(); i++) {
+            GatewayEvent event = events.get(i);
             List<?> key = key(event, Optional.ofNullable(epochs.get(event.id())));
             List<GatewayEvent> row = oldestRows.get(key);
-            if (row == null
-                    || event.time().plus(MAX_PAUSE).isBefore(row.getLast().time())) {
+            if (row == null || !mayContinue(row, events.get(i - 1), event.time())) {
                 if (rows.size() == query.limit()) {
-                    hasOlder = true;
-                    break;
+                    // The event that does not fit is no repeat of the last one, but later ones may repeat other rows.
+                    Coverage all = page.coverage();
+                    return new FoldedEvents(
+                            rows(rows, epochs, cut -> mayContinue(cut, event, event.time())),
+                            Optional.of(events.get(i - 1).id()),
+                            new Coverage(Stop.PAGE_FULL, all.since(), all.sharedSince()));
                 }
                 row = new ArrayList<>();
                 rows.add(row);
                 oldestRows.put(key, row);
             }
             row.add(event);
-            last = Optional.of(event.id());
         }
-        List<Row> folded = rows.stream()
-                .map(events -> new Row(
-                        events, Optional.ofNullable(epochs.get(events.getFirst().id()))))
+        Optional<Instant> cutAt = page.next().map(EventId::time);
+        return new FoldedEvents(
+                rows(rows, epochs, row -> cutAt.isPresent() && mayContinue(row, events.getLast(), cutAt.get())),
+                page.next(),
+                page.coverage());
+    }
+
+    /** Returns whether a repeat at this time, which the list has directly after {@code previous}, would join the row. */
+    private static boolean mayContinue(List<GatewayEvent> row, GatewayEvent previous, Instant time) {
+        GatewayEvent oldest = row.getLast();
+        return !time.plus(MAX_PAUSE).isBefore(oldest.time())
+                && (!oldest.isChangeOfState() || oldest.id().equals(previous.id()));
+    }
+
+    private static List<Row> rows(
+            List<List<GatewayEvent>> rows, Map<EventId, Epoch> epochs, Predicate<List<GatewayEvent>> isCutOff) {
+        return rows.stream()
+                .map(row -> new Row(
+                        row, Optional.ofNullable(epochs.get(row.getFirst().id())), isCutOff.test(row)))
                 .toList();
-        return new FoldedEvents(folded, hasOlder ? last : Optional.empty(), page.since());
     }
 
     /** Splits the rows into the epochs that they belong to, newest first. The rows must be of one namespace. */
@@ -115,13 +136,13 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Optional<Inst
         return List.of(
                 epoch,
                 event.namespace(),
-                event.isOfDeletedNamespace(),
+                event.source().isOfDeletedNamespace(),
                 event.summary(),
-                event.nodes(),
-                event.caller(),
-                event.host(),
-                event.certificate(),
-                event.cause(),
-                DIGITS.matcher(event.message()).replaceAll(""));
+                event.details().nodes(),
+                event.request().caller(),
+                event.request().host(),
+                event.request().certificate(),
+                event.failure().cause(),
+                DIGITS.matcher(event.details().message()).replaceAll(""));
     }
 }

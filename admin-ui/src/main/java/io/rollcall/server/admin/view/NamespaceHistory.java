@@ -12,11 +12,16 @@ import java.util.OptionalInt;
  * @param joined the number of nodes that joined in each interval
  * @param left the number of nodes that left in each interval; a node that registers again counts as both leaving and
  *     joining
- * @param ready the number of ready nodes at the end of each interval
- * @param failed the number of failed nodes at the end of each interval
  */
 public record NamespaceHistory(
-        Instant sampledAt, List<LeaderSpan> leaders, Samples joined, Samples left, Samples ready, Samples failed) {
+        Instant sampledAt, List<LeaderSpan> leaders, Samples joined, Samples left, Counts counts) {
+    /**
+     * The numbers of ready and failed nodes at the end of each interval.
+     *
+     * @param ageMillis for each sample, how long the nodes' states had been unchanged
+     * @param changedAt when they last changed, which may be after the latest sample
+     */
+    public record Counts(Samples ready, Samples failed, Samples ageMillis, Instant changedAt) {}
 
     /**
      * A period during which the leader did not change.

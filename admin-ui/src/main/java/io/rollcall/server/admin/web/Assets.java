@@ -42,6 +42,7 @@ public final class Assets {
             "fleet.js",
             "copy.js",
             "filter.js",
+            "search.js",
             "select.js",
             "scopes.js",
             "timeline.js",

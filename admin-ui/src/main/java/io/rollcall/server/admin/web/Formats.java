@@ -4,7 +4,6 @@ import io.rollcall.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -137,13 +136,5 @@ public final class Formats {
     /** Formats an instant, such as "2026-11-23 14:02:11 UTC". */
     public static String timestamp(Instant instant) {
         return TIMESTAMP.format(instant) + " " + ZONE;
-    }
-
-    /** Formats an instant as the value of a {@code datetime-local} field, such as "2026-11-23T14:02". */
-    public static String fieldValue(Instant instant) {
-        // Browsers omit the seconds from a field's value if they are zero, and so does toString. The formats must
-        // match, because filter.js compares a field's current value with its initial value to detect whether the user
-        // has edited the field.
-        return LocalDateTime.ofInstant(instant, ZONE).toString();
     }
 }

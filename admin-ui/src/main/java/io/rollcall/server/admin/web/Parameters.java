@@ -2,10 +2,13 @@ package io.rollcall.server.admin.web;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
@@ -16,7 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Parses a request's query parameters. An invalid value causes a 400 response that names the parameter. */
 public record Parameters(Context request) {
@@ -29,6 +34,9 @@ public record Parameters(Context request) {
             .toFormatter(Locale.ROOT)
             .withResolverStyle(ResolverStyle.STRICT)
             .withZone(Formats.ZONE);
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+    private static final DateTimeFormatter TIME_OF_DAY =
+            DateTimeFormatter.ofPattern("H[:mm[:ss]]", Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
 
     /** Returns the parameter without surrounding whitespace, or an empty string if it is absent. */
     public String text(String name) {
@@ -104,6 +112,40 @@ public record Parameters(Context request) {
         } catch (DateTimeParseException _) {
             throw invalid(name, value, "a time such as 2026-11-23T14:02:00Z, with %2B in place of a plus sign");
         }
+    }
+
+    /**
+     * Like {@link #instant}, but also accepts a date. Its time is then in the parameter {@code NAME-time}, because a
+     * browser's combined field submits nothing while only its date is filled in.
+     *
+     * @param defaultTime the time of a date that has none
+     */
+    public Optional<Instant> dateOrInstant(String name, LocalTime defaultTime) {
+        String date = text(name);
+        String time = text(name + "-time");
+        if (!DATE.matcher(date).matches()) {
+            if (!time.isEmpty()) {
+                throw invalid(name + "-time", time, "a date such as 2026-11-23 in " + name);
+            }
+            return instant(name);
+        }
+        try {
+            LocalTime parsed = time.isEmpty() ? defaultTime : LocalTime.parse(time, TIME_OF_DAY);
+            return Optional.of(
+                    LocalDate.parse(date).atTime(parsed).atZone(Formats.ZONE).toInstant());
+        } catch (DateTimeParseException _) {
+            throw invalid(name, (date + " " + time).strip(), "a date such as 2026-11-23, and a time such as 14:02");
+        }
+    }
+
+    /** Parses the parameter as a number from 1 on. Returns empty if the parameter is absent. */
+    public OptionalLong positive(String name) {
+        String value = text(name);
+        Long number = Longs.tryParse(value);
+        if (!value.isEmpty() && (number == null || number < 1)) {
+            throw invalid(name, value, "a number from 1 on");
+        }
+        return number == null ? OptionalLong.empty() : OptionalLong.of(number);
     }
 
     /** Returns the choice that the parameter names, or empty if the parameter is absent. */

@@ -23,16 +23,18 @@ document.addEventListener('click', ({ target }) => {
   const form = link?.parentElement.querySelector('form[data-filter]');
   if (!form) return;
   const url = new URL(link.href);
-  for (const [name, value] of new FormData(form)) {
-    if (value) url.searchParams.set(name, value);
-    else url.searchParams.delete(name);
+  for (const field of form.querySelectorAll('[name]')) {
+    const value = field.type === 'checkbox' ? String(field.checked) : field.value;
+    if (value) url.searchParams.set(field.name, value);
+    else url.searchParams.delete(field.name);
   }
   link.href = url;
 });
 
 // Apply any input that was entered before this module loaded.
+const isEdited = (field) => field.value !== field.defaultValue || field.checked !== field.defaultChecked;
 for (const form of document.querySelectorAll('form[data-filter]')) {
-  if ([...form.elements].some((field) => field.defaultValue !== undefined && field.value !== field.defaultValue)) apply(form);
+  if ([...form.querySelectorAll('input')].some(isEdited)) apply(form);
 }
 
 function apply(form) {

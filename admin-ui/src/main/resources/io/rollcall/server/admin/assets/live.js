@@ -39,6 +39,7 @@ function showState() {
   if (document.hidden) show('held', 'Paused while hidden');
   else if (disconnectedAt && !(streaming && paused)) show('lost', `Disconnected since ${clock(disconnectedAt)}`);
   else if (paused) show('paused', 'Paused');
+  else if (hasSearched()) show('held', 'Paused for a long search');
   else if (selecting()) show('held', 'Paused while text is selected');
   else if (listIsOpen()) show('held', 'Paused while a list is open');
   else if (invalidFilter) show('held', 'Paused while the filter is invalid');
@@ -51,6 +52,9 @@ function selecting() {
   const selection = getSelection();
   return !selection.isCollapsed && content.contains(selection.anchorNode);
 }
+
+// Returns whether search.js has continued a search for events. A refresh would start it again from its first request.
+const hasSearched = () => Boolean(content.querySelector('[data-searched]'));
 
 // A browser without the selector :open cannot tell whether a list is open. A list there counts as open from a press until
 // it changes or loses the focus.
@@ -80,7 +84,7 @@ function refreshUrl() {
 async function refresh() {
   refreshPending = true;
   showState();
-  if (fetching || (!filtered && (paused || selecting()))) return;
+  if (fetching || (!filtered && (paused || selecting() || hasSearched()))) return;
   fetching = true;
   refreshPending = filtered = false;
   const signaledBy = streaming && source;
@@ -196,6 +200,7 @@ document.addEventListener('filtered', () => {
   filtered = true;
   refresh();
 });
+document.addEventListener('searched', showState);
 document.addEventListener('selectionchange', () => {
   showState();
   if (refreshPending && !selecting()) refresh();

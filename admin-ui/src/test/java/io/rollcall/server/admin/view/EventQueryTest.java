@@ -16,7 +16,7 @@ class EventQueryTest {
 
     @Test
     void i1_restrictedQuery_neverMatchesOtherNamespacesOrGatewayEvents() {
-        EventQuery query = EventQuery.newest(10).within(Set.of("alpha"));
+        EventQuery query = EventQuery.newest(10, EventFilter.ALL).within(Set.of("alpha"));
         assertThat(query.matches(OWN)).isTrue();
         assertThat(query.matches(OTHER)).isFalse();
         assertThat(query.matches(UNAUTHENTICATED)).isFalse();
@@ -29,7 +29,7 @@ class EventQueryTest {
 
     @Test
     void eventsWithoutANamespace_belongToTheGateway() {
-        EventQuery gateway = EventQuery.newest(10).inNamespace(NamespaceName.GATEWAY);
+        EventQuery gateway = EventQuery.newest(10, EventFilter.ALL).inNamespace(NamespaceName.GATEWAY);
         assertThat(gateway.matches(UNAUTHENTICATED)).isTrue();
         assertThat(gateway.matches(OWN)).isFalse();
     }

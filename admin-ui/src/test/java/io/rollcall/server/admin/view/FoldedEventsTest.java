@@ -2,12 +2,16 @@ package io.rollcall.server.admin.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
+import io.rollcall.server.admin.view.EventPage.Coverage;
+import io.rollcall.server.admin.view.EventPage.Stop;
 import io.rollcall.server.admin.view.GatewayEvent.EpochMark;
+import io.rollcall.server.registry.ChangeCause;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,28 +35,17 @@ class FoldedEventsTest {
             String address,
             String message,
             Optional<EpochMark> epoch) {
+        Instant time = Instant.EPOCH.minusSeconds(60L * minutesAgo);
         events.add(new GatewayEvent(
                 new EventId(namespace, 10_000L - events.size()),
-                OptionalLong.empty(),
-                Instant.EPOCH.minusSeconds(60L * minutesAgo),
+                time,
                 EventKind.CHANGE,
-                namespace,
+                SampleEvents.source(1),
                 summary,
-                List.of(summary),
-                "",
-                address,
-                "",
-                "",
-                "",
-                "",
-                message,
-                "",
-                List.of(),
-                EventOrigin.AUDIT_LOG,
-                Optional.empty(),
-                epoch,
-                "",
-                false));
+                new GatewayEvent.Details(List.of(summary), message, List.of(), Optional.empty()),
+                new GatewayEvent.Request("", address, "", "", ""),
+                GatewayEvent.Failure.NONE,
+                epoch.map(_ -> new GatewayEvent.Change(ChangeCause.LEADER_REPORT, summary.equals("updated"), epoch))));
     }
 
     private void add(int minutesAgo, String summary) {
@@ -65,24 +58,55 @@ class FoldedEventsTest {
                 query -> {
                     List<GatewayEvent> matches =
                             events.stream().filter(query::matches).toList();
+                    List<GatewayEvent> page =
+                            matches.stream().limit(query.limit()).toList();
+                    boolean isFull = matches.size() > page.size();
                     return new EventPage(
-                            matches.stream().limit(query.limit()).toList(),
-                            matches.size() > query.limit(),
-                            Optional.empty());
+                            page,
+                            isFull ? Optional.of(page.getLast().id()) : Optional.empty(),
+                            new Coverage(isFull ? Stop.PAGE_FULL : Stop.END, Optional.empty(), Optional.empty()));
                 },
                 List.of());
     }
 
-    @Test
-    void aRestartLoop_isFolded_butNotWithAnEarlierIncident() {
-        for (int minute = 0; minute < 18; minute++) {
-            add(minute, minute % 2 == 0 ? "failed" : "registered");
+    /** Each word is an event, newest first. A digit is a change of the leader. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3 1 2 3 1                     | 9 | 3, 1, 2, 3, 1
+            3 3 1 3                       | 9 | 2x3, 1, 3
+            updated 1 updated 1 updated   | 9 | 3xupdated, 1, 1
+            refused 1 refused 2 refused 3 | 9 | 3xrefused, 1, 2, 3
+            refused refused 1 1 2 3       | 2 | at least 2xrefused, 2x1
+            1 1 1 1 1 1                   | 1 | at least 5x1
+            1 1 1 1 1                     | 1 | 5x1
+            """)
+    void changesOfState_foldOnlyWhenAdjacent_andACountThatIsCutOffSaysSo(String words, int limit, String expected) {
+        for (String word : Splitter.on(' ').split(words)) {
+            if (word.equals("refused")) {
+                add(0, word);
+            } else {
+                add(0, word, 1, null, false);
+            }
         }
-        add(27, "failed");
 
-        assertThat(fold(EventQuery.newest(9)).rows())
+        assertThat(fold(EventQuery.newest(limit, EventFilter.ALL)).rows().stream()
+                        .map(row -> (row.isCutOff() ? "at least " : "")
+                                + (row.events().size() > 1 ? row.events().size() + "x" : "")
+                                + row.newest().summary())
+                        .collect(Collectors.joining(", ")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void refusalsThatAlternate_areFolded_butNotWithAnEarlierIncident() {
+        for (int minute = 0; minute < 18; minute++) {
+            add(minute, minute % 2 == 0 ? "expired" : "forged");
+        }
+        add(27, "expired");
+
+        assertThat(fold(EventQuery.newest(9, EventFilter.ALL)).rows())
                 .map(row -> row.events().size() + " " + row.newest().summary())
-                .containsExactly("9 failed", "9 registered", "1 failed");
+                .containsExactly("9 expired", "9 forged", "1 expired");
     }
 
     @ParameterizedTest
@@ -99,7 +123,7 @@ class FoldedEventsTest {
         add(0, "alpha", "refused", firstAddress, "expired 3 s ago");
         add(1, namespace, "refused", address, message);
 
-        assertThat(fold(EventQuery.newest(9)).rows()).hasSize(rows);
+        assertThat(fold(EventQuery.newest(9, EventFilter.ALL)).rows()).hasSize(rows);
     }
 
     @Test
@@ -107,7 +131,7 @@ class FoldedEventsTest {
         for (int i = 0; i < 60; i++) {
             add(0, i < 30 ? "flood" : "event " + i / 2 % 4);
         }
-        EventQuery query = EventQuery.newest(2);
+        EventQuery query = EventQuery.newest(2, EventFilter.ALL);
         List<FoldedEvents> pages = new ArrayList<>(List.of(fold(query)));
         for (int i = 0; pages.get(i).next().isPresent(); i++) {
             pages.add(fold(query.olderThan(pages.get(i).next().orElseThrow())));
@@ -131,7 +155,7 @@ class FoldedEventsTest {
         add(7, "chosen", 1, "of a deleted namespace", true);
         add(8, "muted");
 
-        assertThat(fold(EventQuery.newest(9)).byEpoch())
+        assertThat(fold(EventQuery.newest(9, EventFilter.ALL)).byEpoch())
                 .map(rows -> rows.getFirst()
                                 .epoch()
                                 .map(epoch -> epoch.number() + " " + epoch.run().orElseThrow() + " "

@@ -15,26 +15,23 @@ public final class SampleEvents {
             long line, String namespace, int secondsAgo, int node, String summary, String... descriptions) {
         return new GatewayEvent(
                 id(namespace, line),
-                OptionalLong.of(line),
                 Instant.now().minusSeconds(secondsAgo),
                 EventKind.CHANGE,
-                namespace,
+                source(line),
                 summary,
-                List.of(descriptions),
-                spiffeId(namespace, "node/" + node),
-                "10.0.0." + node % 250 + ":40112",
-                "1f2e3d",
-                "RegisterNode",
-                "",
-                "",
-                "",
-                "",
-                List.of(node),
-                EventOrigin.AUDIT_LOG,
-                Optional.empty(),
-                Optional.empty(),
-                "",
-                false);
+                new GatewayEvent.Details(List.of(descriptions), "", List.of(node), Optional.empty()),
+                new GatewayEvent.Request(
+                        spiffeId(namespace, "node/" + node),
+                        "10.0.0." + node % 250 + ":40112",
+                        "1f2e3d",
+                        "RegisterNode",
+                        ""),
+                GatewayEvent.Failure.NONE,
+                Optional.empty());
+    }
+
+    static GatewayEvent.Source source(long line) {
+        return new GatewayEvent.Source(EventOrigin.AUDIT_LOG, OptionalLong.of(line), false, true);
     }
 
     /**
@@ -52,28 +49,19 @@ public final class SampleEvents {
             long line, String namespace, int secondsAgo, String claim, String method, String reason, String message) {
         String description =
                 namespace.isEmpty() ? "a certificate was refused" : claim.replace('/', ' ') + " was refused";
+        List<Integer> nodes =
+                namespace.isEmpty() ? List.of() : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1)));
+        String caller = spiffeId(namespace.isEmpty() ? "vision-train" : namespace, claim);
         return new GatewayEvent(
                 id(namespace, line),
-                OptionalLong.of(line),
                 Instant.now().minusSeconds(secondsAgo),
                 EventKind.REFUSAL,
-                namespace,
+                source(line),
                 Formats.capitalized(description),
-                List.of(description),
-                spiffeId(namespace.isEmpty() ? "vision-train" : namespace, claim),
-                "203.0.113.7:51820",
-                "77aa01",
-                method,
-                reason,
-                reason,
-                message,
-                "remedy for " + reason,
-                namespace.isEmpty() ? List.of() : List.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
-                EventOrigin.AUDIT_LOG,
-                Optional.empty(),
-                Optional.empty(),
-                "",
-                false);
+                new GatewayEvent.Details(List.of(description), message, nodes, Optional.empty()),
+                new GatewayEvent.Request(caller, "203.0.113.7:51820", "77aa01", method, ""),
+                new GatewayEvent.Failure(reason, reason, "remedy for " + reason),
+                Optional.empty());
     }
 
     private static String spiffeId(String namespace, String claim) {

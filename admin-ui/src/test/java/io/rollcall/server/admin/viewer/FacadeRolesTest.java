@@ -76,6 +76,7 @@ class FacadeRolesTest {
             NamespaceSettings.NONE,
             null,
             new StoredTrust(Map.of(), Map.of()),
+            null,
             null);
     private static final Map<Class<?>, Object> ARGUMENTS = Map.ofEntries(
             Map.entry(String.class, "alpha"),

@@ -72,6 +72,11 @@ public final class Output {
         write(Json.line(object));
     }
 
+    /** Prints a line that {@link Json#line} has produced. */
+    public void jsonLine(String json) {
+        write(json);
+    }
+
     private void write(String text) {
         PrintWriter out = command.commandLine().getOut();
         out.println(text);

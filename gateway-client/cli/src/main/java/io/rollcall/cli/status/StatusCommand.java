@@ -2,8 +2,6 @@ package io.rollcall.cli.status;
 
 import io.rollcall.admin.ClusterTypes.NodeCounts;
 import io.rollcall.admin.ClusterTypes.Status;
-import io.rollcall.admin.EventTypes.Event;
-import io.rollcall.admin.EventTypes.EventList;
 import io.rollcall.admin.EventTypes.Incident;
 import io.rollcall.admin.EventTypes.IncidentList;
 import io.rollcall.admin.EventTypes.RunList;
@@ -31,8 +29,6 @@ import io.rollcall.client.Stats;
 import io.rollcall.process.ClassCache;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -72,7 +68,6 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
 
     private static final int EVENTS_OF_A_NODE = 10;
     private static final int LATEST_EVENTS = 200;
-    private static final int MAX_EVENTS = 10_000;
 
     @Parameters(
             index = "1",
@@ -84,9 +79,14 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
     @Option(
             names = "--events",
             description = "Instead of the present health, lists the latest " + LATEST_EVENTS
-                    + " events of NAMESPACE or NODE, oldest first. With --since, lists up to " + MAX_EVENTS
-                    + " within that time.")
+                    + " events of NAMESPACE or NODE, oldest first. With --since, lists all within that time.")
     private boolean listsEvents;
+
+    @Option(
+            names = "--updates",
+            description =
+                    "With --events, also lists the changes of nothing but a node's metadata. JSON always has them.")
+    private boolean listsUpdates;
 
     @Option(
             names = "--check",
@@ -119,6 +119,8 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
     public Integer call() throws Exception {
         if (listsEvents) {
             return listEvents();
+        } else if (listsUpdates) {
+            throw new IllegalArgumentException("--updates requires --events");
         } else if (node != null) {
             return showNode();
         } else if (since != null) {
@@ -168,9 +170,7 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
         } else {
             new NodeDetailsText(output).print(details.value());
             output.line("");
-            new StatusText(output)
-                    .printEvents(api.get(eventsPath(EVENTS_OF_A_NODE), EventList.class)
-                            .value());
+            eventLister(api).printRecent(EVENTS_OF_A_NODE);
         }
         return ExitCode.OK;
     }
@@ -181,37 +181,27 @@ public final class StatusCommand extends EitherPortCommand.OnCluster {
             throw new IllegalArgumentException("--events requires the argument NAMESPACE");
         }
         AdminClient api = client();
-        Instant from = since == null ? null : startOf(since);
-        Reply<EventList> reply = api.get(
-                from == null ? eventsPath(LATEST_EVENTS) : eventsPath(MAX_EVENTS) + "&from=" + from, EventList.class);
-        EventList list = reply.value();
-        if (list.events().isEmpty()) {
+        EventLister lister = eventLister(api);
+        if (since == null) {
+            lister.readLatest(LATEST_EVENTS);
+        } else {
+            lister.readSince(startOf(since));
+        }
+        if (lister.isEmpty()) {
             // Fail for an unknown namespace. Do not check that first, because a deleted namespace still has events.
             api.get(path("status"), Status.class);
         }
-        if (output.isJson()) {
-            List<Reply<Event>> events = new ArrayList<>(reply.items("events", Event.class));
-            Collections.reverse(events);
-            events.forEach(output::json);
-        } else {
-            StatusText text = new StatusText(output);
-            text.printEvents(list);
-            if (from != null || list.events().isEmpty()) {
-                text.printStartOfRecord(list.since(), from == null ? Instant.EPOCH : from);
-            }
-        }
-        if (list.hasOlder()) {
-            String remedy = from == null ? "pass --since DURATION" : "use the console's Events page";
-            output.warn("older events are omitted; to see more, " + remedy, Map.of());
-        }
+        lister.print();
         return ExitCode.OK;
     }
 
-    /** Returns the query for the kinds of events that the console lists by default. JSON has every record. */
-    private String eventsPath(int size) {
-        return "/audit?kind=activity&namespace="
-                + NamespacedCommand.segment(namespace().orElseThrow()) + (node == null ? "" : "&node=" + node)
-                + "&size=" + size + (output.isJson() ? "" : "&view=history&fold=true");
+    /** Selects the kinds of events that the console lists by default. JSON has every record of those kinds. */
+    private EventLister eventLister(AdminClient api) {
+        String filter = "kind=activity&namespace="
+                + NamespacedCommand.segment(namespace().orElseThrow())
+                + (node == null ? "" : "&node=" + node)
+                + (output.isJson() ? "" : "&view=history&fold=true&updates=" + listsUpdates);
+        return new EventLister(api, output, filter);
     }
 
     private int listIncidents(Duration period) {

@@ -3,11 +3,8 @@ package io.rollcall.cli.status;
 import io.rollcall.admin.ClusterTypes.Cluster;
 import io.rollcall.admin.ClusterTypes.Issue;
 import io.rollcall.admin.ClusterTypes.Status;
-import io.rollcall.admin.EventTypes.Event;
-import io.rollcall.admin.EventTypes.EventList;
 import io.rollcall.admin.EventTypes.Incident;
 import io.rollcall.admin.EventTypes.IncidentList;
-import io.rollcall.admin.EventTypes.Repeats;
 import io.rollcall.admin.EventTypes.Run;
 import io.rollcall.admin.NamespaceTypes.NamespaceList;
 import io.rollcall.admin.NamespaceTypes.NamespaceSummary;
@@ -36,7 +33,7 @@ record StatusText(Output output) {
     private static final int MAX_NODES = 50;
     private static final int MAX_HEALTHY_ROWS = 10;
     private static final int LATEST_RUNS = 5;
-    private static final DateTimeFormatter CLOCK_TIME =
+    static final DateTimeFormatter CLOCK_TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** @param damaged the names of the damaged namespaces, which are listed first */
@@ -221,29 +218,6 @@ record StatusText(Output output) {
                 incident.summary()
                         + Formats.quotation("; node " + incident.nodeId() + " reports ", incident.message())
                         + (incident.muteReason() == null ? "" : " (muted: " + incident.muteReason() + ")"));
-    }
-
-    private static String describe(Event event) {
-        boolean isFailedAction =
-                event.reason().equals("FAILED") && !event.message().isEmpty();
-        Repeats repeats = event.repeats();
-        return String.join("; ", event.descriptions())
-                + (isFailedAction ? " (" + event.message() + ")" : "")
-                + (repeats == null
-                        ? ""
-                        : " (" + repeats.count() + " times since " + CLOCK_TIME.format(repeats.since()) + ")");
-    }
-
-    /** Prints the oldest event first, so that each run's events follow its start. */
-    void printEvents(EventList list) {
-        List<List<String>> rows = new ArrayList<>();
-        list.events().forEach(event -> rows.add(List.of(CLOCK_TIME.format(event.time()), describe(event))));
-        Collections.reverse(rows);
-        if (rows.isEmpty()) {
-            output.line("No events.");
-        } else {
-            output.table(List.of("TIME (UTC)", "EVENT"), rows);
-        }
     }
 
     private void printIssue(Issue issue) {

@@ -176,7 +176,11 @@ class AccountsTest extends GatewayConsoleTest {
             await().until(stream::isClosed);
         }
         assertThat(withToken("/api/v1/namespaces", second).statusCode()).isEqualTo(401);
-        assertThat(fixture.audit.entries()).contains("action: admin from 127.0.0.1: revoke-api-token second");
+        assertThat(fixture.audit.entries())
+                .contains(
+                        "action: admin from 127.0.0.1: revoke-api-token second",
+                        "sign-in refused: token/job from 127.0.0.1: UNKNOWN_TOKEN",
+                        "sign-in refused: token/second from 127.0.0.1: UNKNOWN_TOKEN");
     }
 
     @Test

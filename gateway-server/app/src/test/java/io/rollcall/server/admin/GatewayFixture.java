@@ -35,10 +35,13 @@ import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.ReportReady;
+import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.ConsoleRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
@@ -384,6 +387,32 @@ public final class GatewayFixture implements AutoCloseable {
 
     public void join(String namespace, TestNode node) {
         register(namespace, 1, List.of(node));
+    }
+
+    /** Changes a registered node's metadata several times. */
+    public void update(String namespace, int id, int times) {
+        NamespaceRegistry nodes = gateway.registry.of(new NamespaceName(namespace));
+        for (int i = 0; i < times; i++) {
+            Node node = nodes.state().node(NodeId.of(id)).orElseThrow();
+            NodeDetails details = new NodeDetails(
+                    node.details().host(), node.details().port(), List.of(), Map.of("step", "r" + node.revision()));
+            nodes.submit(Registrations.command(id, node.session().incarnation().number(), details))
+                    .join();
+        }
+    }
+
+    /** Writes records of refusals directly to the audit log, whose rate limit would summarize real ones. */
+    public void logRefusals(String namespace, int count) throws IOException {
+        for (int i = 1; i <= count; i++) {
+            AuditEvent refusal = AuditEvent.of(Instant.now(), AuditEvent.Kind.REFUSAL)
+                    .in(new NamespaceName(namespace))
+                    .refused("TOKEN_EXPIRED");
+            if (i % 1_000 == 0 || i == count) {
+                gateway.audit.trail().record(refusal);
+            } else {
+                gateway.audit.trail().enqueue(refusal);
+            }
+        }
     }
 
     public NamespaceState state(String namespace) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -508,7 +509,7 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
-    void eventLists_showChangesAndActions_andFoldRepeats_butTheApiListsEveryEvent() throws IOException {
+    void eventLists_showChangesAndActionsInOrder_butTheApiListsEveryEvent() throws IOException {
         fixture.connect("alpha", 11);
         fixture.callWithExpiredToken("alpha", 11);
         for (int i = 0; i < 3; i++) {
@@ -519,8 +520,11 @@ class NodePagesTest extends GatewayConsoleTest {
                 List.of("/events", "/namespaces/alpha/events", "/namespaces/alpha", "/namespaces/alpha/nodes/11")) {
             assertThat(browser.get(path).body())
                     .as(path)
-                    .containsOnlyOnce("Node 11 failed (lease expired)")
-                    .contains("3 times since", "admin blocked a certificate of alpha/node/11: stolen")
+                    .containsSubsequence(
+                            "admin blocked a certificate of alpha/node/11: stolen",
+                            "Node 11 failed (lease expired)",
+                            "Node 11 registered",
+                            "Node 11 failed (lease expired)")
                     .doesNotContain("from node 11 was accepted", "request from node 11 was refused", "admin signed in");
         }
         for (String path : List.of("/events?kind=all", "/api/v1/audit")) {
@@ -532,20 +536,60 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void aDateWithoutATime_selectsItsWholeDay() throws IOException {
+        fixture.register("alpha", 7, nodes(1));
+        JsonNode event = json("/api/v1/audit?kind=change").get("events").get(0);
+        LocalDate day = LocalDate.parse(event.get("time").asString().substring(0, 10));
+
+        assertThat(json("/api/v1/audit?kind=change&from=" + day + "&to=" + day).get("events"))
+                .contains(event);
+        for (String outside : List.of("from=" + day.plusDays(1), "to=" + day.minusDays(1) + "&to-time=9:30")) {
+            assertThat(browser.get("/events?kind=change&" + outside).body()).contains("No events match");
+        }
+    }
+
+    @Test
+    void updatesOfMetadata_areHiddenUnlessAskedFor_exceptInTheApi() throws IOException {
+        fixture.join("alpha", TestNode.failed(2));
+        fixture.join("alpha", TestNode.node(1));
+        fixture.update("alpha", 1, 100);
+
+        for (String path : List.of("/events", "/namespaces/alpha/events?kind=all", "/namespaces/alpha")) {
+            assertThat(browser.get(path).body()).contains("Node 2 failed").doesNotContain("updated its registration");
+        }
+        assertThat(browser.get("/events?updates=true").body()).contains("updated its registration", ">100 times since");
+        assertThat(browser.get("/events?updates=true&size=2").body()).contains("at least 10 times since");
+        assertThat(json("/api/v1/audit?kind=change").findValuesAsString("change_cause"))
+                .filteredOn("metadata_update"::equals)
+                .hasSize(100);
+        assertThat(json("/api/v1/audit?updates=false").findValuesAsString("change_cause"))
+                .contains("lease_sweep")
+                .doesNotContain("metadata_update");
+    }
+
+    @Test
     void aPeriod_selectsEvents_andIsKeptInTheFormAndInTheLinks() throws IOException {
         fixture.register("alpha", 7, nodes(3));
         String period = "from=2001-01-02T04:19:00Z&to=2999-01-02T05:23:10.5%2B01:00";
         assertThat(browser.get("/events?namespace=alpha&size=1&" + period).body())
                 .contains(
                         "Time (UTC)",
-                        "value=\"2001-01-02T04:19\"",
-                        "value=\"2999-01-02T04:23:10\"",
+                        "value=\"2001-01-02\"",
+                        "value=\"04:19\"",
+                        "value=\"2999-01-02\"",
+                        "value=\"04:23:10\"",
                         "from=2001-01-02T04%3A19%3A00Z&amp;to=2999-01-02T04%3A23%3A10Z&amp;before=");
         for (String outside : List.of("to=2001-01-02T04:19", "to=0001-01-01T00:00", "from=9999-12-31T23:59:59Z")) {
             assertThat(browser.get("/events?" + outside).body()).contains("No events match");
             assertThat(json("/api/v1/audit?" + outside).get("events")).isEmpty();
         }
-        for (String invalid : List.of("yesterday", "2001-01-02", "2001-02-30T00:00Z", "%2B999999999-01-01T00:00Z")) {
+        for (String invalid : List.of(
+                "yesterday",
+                "2001-02-30",
+                "2001-02-30T00:00Z",
+                "%2B999999999-01-01T00:00Z",
+                "&from-time=04:19",
+                "2001-01-02&from-time=25:00")) {
             assertThat(browser.get("/events?from=" + invalid).statusCode()).isEqualTo(400);
         }
         String reversed = "?from=2001-01-02T00:00:01Z&to=2001-01-02T00:00:00Z";

@@ -16,8 +16,8 @@ public record ApplyLeaseVerdicts(List<LeaseVerdict> verdicts, Instant now) imple
     }
 
     @Override
-    public String name() {
-        return "LeaseSweep";
+    public ChangeCause cause() {
+        return ChangeCause.LEASE_SWEEP;
     }
 
     @Override
@@ -26,18 +26,19 @@ public record ApplyLeaseVerdicts(List<LeaseVerdict> verdicts, Instant now) imple
         for (LeaseVerdict verdict : verdicts) {
             Optional<Node> node = draft.state().node(verdict.session().node()).filter(verdict::appliesTo);
             if (node.isPresent()) {
-                apply(draft, node.get(), verdict.kind());
+                apply(draft, node.get(), verdict);
                 applied++;
             }
         }
         return applied;
     }
 
-    private void apply(Draft draft, Node node, LeaseVerdict.Kind kind) {
-        switch (kind) {
-            case SUSPECT -> draft.put(node.with(NodeStatus.SUSPECTED, now));
+    private void apply(Draft draft, Node node, LeaseVerdict verdict) {
+        switch (verdict.kind()) {
+            case SUSPECT ->
+                draft.put(node.with(NodeStatus.SUSPECTED, now).with(node.silence(verdict.lastSeen(), false)));
             case RECOVER -> draft.put(node.with(NodeStatus.ACTIVE, now));
-            case EXPIRE -> draft.expire(node, now);
+            case EXPIRE -> draft.expire(node, verdict.lastSeen(), now);
             case FORGET -> draft.drop(node.id(), Optional.empty());
         }
     }

@@ -11,6 +11,11 @@ import java.util.Map;
 public record ChangeLeaseTimings(Map<Session, LeaseTiming> timings) implements Command<Integer> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.TIMING_CHANGE;
+    }
+
+    @Override
     public Integer decide(Draft draft) {
         timings.forEach(
                 (session, timing) -> draft.state().live(session).ifPresent(node -> draft.put(node.with(timing))));

@@ -12,6 +12,11 @@ import io.rollcall.server.registry.leader.LeaderRegister;
 public record ClearConflict(LeaderRegister expected) implements Command<Boolean> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.CONFLICT_ENDED;
+    }
+
+    @Override
     public Boolean decide(Draft draft) {
         boolean applies = draft.state().leader().equals(expected);
         if (applies) {

@@ -13,6 +13,11 @@ import java.util.Map;
 public record ClearLeader(String reason, Instant now) implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.LEADER_CLEARED;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("reason", reason);
     }

@@ -63,12 +63,16 @@ public interface Command<R> {
         return Optional.empty();
     }
 
-    /**
-     * Returns the name under which this command appears as the method in audit records. By default, it is the name of
-     * the class. Tools that read the audit log depend on this name, so if you rename a command's class, override this
-     * method to return the old name.
-     */
+    /** Returns the cause that the command's log entries state. */
+    ChangeCause cause();
+
+    /** Like {@link #cause}, but more specific if the state before the command tells more. */
+    default ChangeCause causeIn(NamespaceState before) {
+        return cause();
+    }
+
+    /** Returns the name under which this command appears as the method in audit records. */
     default String name() {
-        return getClass().getSimpleName();
+        return cause().method();
     }
 }

@@ -4,6 +4,7 @@ import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.threads.CatchAll;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.Limits;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +33,10 @@ record Decision(
      * Runs a queued command against the given state and captures the command's changes and reply, without committing
      * anything.
      */
-    static <R> Decision of(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state) {
+    static <R> Decision of(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state, Instant now) {
         // If the command is refused or hits a bug, discard the command's changes and pass the exception to the caller.
         return CatchAll.resultOf(
-                () -> decide(namespace, pending, state),
+                () -> decide(namespace, pending, state, now),
                 e -> new Decision(
                         namespace,
                         pending,
@@ -46,19 +47,26 @@ record Decision(
                         () -> pending.reply().completeExceptionally(e)));
     }
 
-    private static <R> Decision decide(NamespaceRegistry namespace, Pending<R> pending, NamespaceState state) {
+    private static <R> Decision decide(
+            NamespaceRegistry namespace, Pending<R> pending, NamespaceState state, Instant now) {
         Draft draft = new Draft(state);
         R reply = pending.command().decide(draft);
-        Optional<CommandOutcome> outcome = outcome(namespace, pending, reply, state, draft);
+        List<LogEntry> entries = draft.entries(pending.command().causeIn(state), now);
+        Optional<CommandOutcome> outcome = outcome(namespace, pending, reply, state, draft.state(), entries);
         Runnable responder = () -> pending.reply().complete(reply);
-        return new Decision(namespace, pending, state, draft.state(), draft.entries(), outcome, responder);
+        return new Decision(namespace, pending, state, draft.state(), entries, outcome, responder);
     }
 
     private static <R> Optional<CommandOutcome> outcome(
-            NamespaceRegistry namespace, Pending<R> pending, R reply, NamespaceState before, Draft draft) {
+            NamespaceRegistry namespace,
+            Pending<R> pending,
+            R reply,
+            NamespaceState before,
+            NamespaceState after,
+            List<LogEntry> entries) {
         Command<R> command = pending.command();
         Optional<String> rejection = command.rejection(reply);
-        return draft.state().revision() == before.revision() && rejection.isEmpty()
+        return after.revision() == before.revision() && rejection.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new CommandOutcome(
                         namespace.name(),
@@ -66,8 +74,8 @@ record Decision(
                         command.name(),
                         command.parametersIn(before),
                         before,
-                        draft.state(),
-                        draft.entries(),
+                        after,
+                        entries,
                         rejection,
                         command.isAggregated(reply)));
     }

@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,14 @@ public final class Draft {
 
     public List<LogEntry> entries() {
         return entries;
+    }
+
+    /** Returns the entries as they are stored, with their cause and time. */
+    public List<LogEntry> entries(ChangeCause cause, Instant now) {
+        Instant time = now.truncatedTo(ChronoUnit.MILLIS);
+        return entries.stream()
+                .map(entry -> new LogEntry(entry.change(), entry.epoch(), cause, time))
+                .toList();
     }
 
     void put(Node node) {
@@ -108,9 +117,9 @@ public final class Draft {
     }
 
     /** Marks a live node as failed because its lease has expired. */
-    void expire(Node node, Instant now) {
+    void expire(Node node, @Nullable Instant lastSeen, Instant now) {
         Departure departure = Departure.of(state, node, Departure.Kind.SILENT, "", now);
-        markFailed(node, end(node, SessionEnd.Reason.EXPIRED, true, departure), now);
+        markFailed(node, node.silence(lastSeen, false), end(node, SessionEnd.Reason.EXPIRED, true, departure), now);
     }
 
     /**
@@ -119,7 +128,7 @@ public final class Draft {
      */
     void fail(Node node, String failure, Instant now) {
         Departure departure = Departure.of(state, node, Departure.Kind.FAILED, failure, now);
-        markFailed(node, end(node, SessionEnd.Reason.REMOVED, false, departure), now);
+        markFailed(node, new Silence(now, false), end(node, SessionEnd.Reason.REMOVED, false, departure), now);
     }
 
     /** Ends the session of a node whose process is exiting. Its server may outlive it, so a member must be probed (B4). */
@@ -130,14 +139,14 @@ public final class Draft {
         if (failure.isEmpty()) {
             drop(node, ended, now);
         } else {
-            markFailed(node, ended, now);
+            markFailed(node, new Silence(now, false), ended, now);
         }
     }
 
     /** Like {@link #expire}, for a node whose process is known to have ended. */
     void kill(Node node, Instant now) {
         Departure departure = Departure.of(state, node, Departure.Kind.SILENT, "", now);
-        markFailed(node, endOfProcess(node, SessionEnd.Reason.EXPIRED, departure), now);
+        markFailed(node, node.silence(null, true), endOfProcess(node, SessionEnd.Reason.EXPIRED, departure), now);
     }
 
     private Optional<SessionEnd> endOfProcess(Node node, SessionEnd.Reason reason, @Nullable Departure departure) {
@@ -164,8 +173,8 @@ public final class Draft {
         state.node(id).ifPresentOrElse(node -> put(node, last), () -> drop(id, last));
     }
 
-    private void markFailed(Node node, Optional<SessionEnd> ended, Instant now) {
-        endSession(node, () -> put(node.with(NodeStatus.FAILED, now), ended), now);
+    private void markFailed(Node node, Silence silence, Optional<SessionEnd> ended, Instant now) {
+        endSession(node, () -> put(node.with(NodeStatus.FAILED, now).with(silence), ended), now);
     }
 
     /**

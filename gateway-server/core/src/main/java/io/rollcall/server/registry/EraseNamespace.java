@@ -20,6 +20,11 @@ import java.util.Map;
 record EraseNamespace(long expectedRevision, boolean isDamaged, Instant now) implements Command<Long> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.ERASURE;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("first_revision", expectedRevision + 1, "last_revision", revision());
     }

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 public record ExcuseEarlierRuns(long epoch, @Nullable String run, Instant launch) implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.LATER_RUN;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("epoch", epoch);
     }

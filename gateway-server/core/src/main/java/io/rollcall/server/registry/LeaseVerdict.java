@@ -1,9 +1,19 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.base.identity.Session;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
-/** The action that the periodic lease check (the sweep) has chosen for one session. */
-public record LeaseVerdict(Session session, Kind kind) {
+/**
+ * The action that the periodic lease check (the sweep) has chosen for one session.
+ *
+ * @param lastSeen the wall-clock time at which the lease was last renewed, or null if the caller has not looked it up
+ */
+public record LeaseVerdict(
+        Session session, Kind kind, @Nullable Instant lastSeen) {
+    public LeaseVerdict(Session session, Kind kind) {
+        this(session, kind, null);
+    }
 
     public enum Kind {
         /** The node has missed heartbeats and becomes suspected. */

@@ -44,7 +44,7 @@ public final class MarkRestored {
                 (state.revision() < firstRevision ? state.restartedAt(firstRevision, now) : state).startedAs(branch);
         Draft draft = new Draft(before);
         mark(draft, now);
-        return Optional.of(new Marked(before, draft.entries(), draft.state()));
+        return Optional.of(new Marked(before, draft.entries(ChangeCause.RESTORE, now), draft.state()));
     }
 
     private static void mark(Draft draft, Instant now) {

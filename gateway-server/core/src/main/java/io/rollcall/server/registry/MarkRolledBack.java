@@ -14,6 +14,11 @@ import java.util.List;
 public record MarkRolledBack(List<RefusedNode> refused, Instant now) implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.ROLLBACK;
+    }
+
+    @Override
     public NamespaceState decide(Draft draft) {
         Bootstrap bootstrap = draft.state().bootstrap();
         if (bootstrap.restored().isEmpty()) {

@@ -1,9 +1,11 @@
 package io.rollcall.server.registry;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     over the namespace honors the lease that the node was promised, even if its own settings differ (T1)
  * @param lapses the latest series of occasions on which the node stopped serving, or null if there is none
  * @param succession null unless the node has taken the place of another, or has given up its own
+ * @param silence null while the node is active, and in an entry that an earlier release has stored
  */
 public record Node(
         Session session,
@@ -31,7 +34,8 @@ public record Node(
         NodeRole role,
         LeaseTiming timing,
         @Nullable Lapses lapses,
-        @Nullable Succession succession) {
+        @Nullable Succession succession,
+        @Nullable Silence silence) {
     private static final BoundedInterner<LeaseTiming> TIMINGS = new BoundedInterner<>(512);
 
     public Node {
@@ -52,7 +56,7 @@ public record Node(
             long revision,
             NodeRole role,
             LeaseTiming timing) {
-        this(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, null, null);
+        this(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, null, null, null);
     }
 
     public NodeId id() {
@@ -86,12 +90,51 @@ public record Node(
         Lapses counted = newStatus == NodeStatus.SUSPECTED ? lapsesAfterOneAt(now) : lapses;
         // A node that resumes its heartbeats has not failed after all, so its next failure needs another successor.
         Succession kept = newStatus == NodeStatus.ACTIVE && hasSuccessor() ? null : succession;
-        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role, timing, counted, kept);
+        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role, timing, counted, kept, null);
+    }
+
+    /**
+     * Returns what to record when this live node is suspected or fails. A suspected node keeps its time, because a
+     * restart may have renewed its lease since.
+     *
+     * @param lastSeen the last renewal of the lease, or null if it is unknown
+     */
+    Silence silence(@Nullable Instant lastSeen, boolean wasKilled) {
+        Instant renewal = Objects.requireNonNullElse(lastSeen, statusSince);
+        Instant latest = status == NodeStatus.ACTIVE ? renewal : Comparators.min(renewal, statusSince);
+        return new Silence(silence == null ? latest : silence.lastSeen(), wasKilled);
+    }
+
+    Node with(Silence known) {
+        return new Node(
+                session,
+                details,
+                status,
+                statusSince,
+                epoch,
+                joinedAt,
+                revision,
+                role,
+                timing,
+                lapses,
+                succession,
+                known);
     }
 
     Node with(LeaseTiming newTiming) {
         return new Node(
-                session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming, lapses, succession);
+                session,
+                details,
+                status,
+                statusSince,
+                epoch,
+                joinedAt,
+                revision,
+                role,
+                newTiming,
+                lapses,
+                succession,
+                silence);
     }
 
     /**
@@ -107,7 +150,18 @@ public record Node(
         Instant since = status == NodeStatus.ACTIVE && (role.isUnready() || newRole.isUnready()) ? now : statusSince;
         Lapses counted = newRole.isUnready() ? lapsesAfterOneAt(now) : lapses;
         return new Node(
-                session, details, status, since, epoch, joinedAt, revision, newRole, timing, counted, succession);
+                session,
+                details,
+                status,
+                since,
+                epoch,
+                joinedAt,
+                revision,
+                newRole,
+                timing,
+                counted,
+                succession,
+                silence);
     }
 
     /** Counts a lapse, unless one has already begun. */
@@ -122,7 +176,18 @@ public record Node(
 
     Node continuing(@Nullable Lapses earlier) {
         return new Node(
-                session, details, status, statusSince, epoch, joinedAt, revision, role, timing, earlier, succession);
+                session,
+                details,
+                status,
+                statusSince,
+                epoch,
+                joinedAt,
+                revision,
+                role,
+                timing,
+                earlier,
+                succession,
+                silence);
     }
 
     /** Returns whether another ephemeral node or a later run has taken this node's place (H4). */
@@ -131,16 +196,39 @@ public record Node(
     }
 
     Node as(Succession part) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, timing, lapses, part);
+        return new Node(
+                session, details, status, statusSince, epoch, joinedAt, revision, role, timing, lapses, part, silence);
     }
 
     Node with(NodeDetails newDetails) {
         return new Node(
-                session, newDetails, status, statusSince, epoch, joinedAt, revision, role, timing, lapses, succession);
+                session,
+                newDetails,
+                status,
+                statusSince,
+                epoch,
+                joinedAt,
+                revision,
+                role,
+                timing,
+                lapses,
+                succession,
+                silence);
     }
 
     Node at(long newRevision) {
         return new Node(
-                session, details, status, statusSince, epoch, joinedAt, newRevision, role, timing, lapses, succession);
+                session,
+                details,
+                status,
+                statusSince,
+                epoch,
+                joinedAt,
+                newRevision,
+                role,
+                timing,
+                lapses,
+                succession,
+                silence);
     }
 }

@@ -51,8 +51,13 @@ public record RateLimitedCommand<R>(Command<R> command, RefusedException refusal
     }
 
     @Override
-    public String name() {
-        return command.name();
+    public ChangeCause cause() {
+        return command.cause();
+    }
+
+    @Override
+    public ChangeCause causeIn(NamespaceState before) {
+        return command.causeIn(before);
     }
 
     @Override

@@ -20,6 +20,11 @@ public record RecordGrantReceipt(Session session, Instant now) implements Comman
     }
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.GRANT_RECEIPT;
+    }
+
+    @Override
     public NamespaceState decide(Draft draft) {
         Bootstrap bootstrap = draft.state().bootstrap();
         if (isDue(session, bootstrap)) {

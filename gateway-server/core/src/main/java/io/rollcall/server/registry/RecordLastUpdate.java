@@ -12,6 +12,11 @@ public record RecordLastUpdate(NodeId id, long incarnationNumber, NodeDetails up
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.LAST_UPDATE;
+    }
+
+    @Override
     public int estimatedBytes() {
         return update.estimatedBytes();
     }

@@ -13,6 +13,11 @@ public record RecordLaterEpoch(LaterEpoch later, BootstrapPolicy policy, Instant
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.LATER_EPOCH;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("member_of_epoch", later.number());
     }

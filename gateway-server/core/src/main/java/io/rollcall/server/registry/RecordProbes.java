@@ -18,6 +18,11 @@ public record RecordProbes(NodeId reporter, Map<NodeId, Long> reached, Map<NodeI
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.PROBE_REPORT;
+    }
+
+    @Override
     public NamespaceState decide(Draft draft) {
         draft.state()
                 .live(reporter)

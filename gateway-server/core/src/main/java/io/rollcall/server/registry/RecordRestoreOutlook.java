@@ -13,6 +13,11 @@ public record RecordRestoreOutlook(@Nullable Instant forgetAt, boolean hasWaitin
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.RESTORE_OUTLOOK;
+    }
+
+    @Override
     public NamespaceState decide(Draft draft) {
         Bootstrap bootstrap = draft.state().bootstrap();
         bootstrap.restored().ifPresent(before -> {

@@ -44,6 +44,11 @@ public record RecordSuccessor(
     }
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.SUCCESSION;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", successor.node().value());
     }

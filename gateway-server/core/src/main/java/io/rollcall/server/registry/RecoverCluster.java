@@ -41,6 +41,11 @@ public record RecoverCluster(NodeId id, long attempt, long memberOfEpoch, long e
             + " before any node starts";
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.RECOVERY;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "member_of_epoch", memberOfEpoch, "epoch", endedEpoch);
     }

@@ -56,6 +56,25 @@ public record RegisterNode(NodeId id, NodeDetails details, Intent intent, Settin
             boolean isNew, boolean isBootstrapNode, Node node, NamespaceState state, boolean isIncarnationOnly) {}
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.REGISTRATION;
+    }
+
+    @Override
+    public ChangeCause causeIn(NamespaceState before) {
+        Node node = before.live(id).filter(this::isSameSession).orElse(null);
+        if (node == null) {
+            return cause();
+        } else if (node.status() != NodeStatus.ACTIVE) {
+            return ChangeCause.RESUMED_REGISTRATION;
+        }
+        boolean isRoutine = node.epoch() == before.bootstrap().epoch()
+                && node.details().address().equals(details.address())
+                && node.details().explanation().equals(details.explanation());
+        return isRoutine ? ChangeCause.METADATA_UPDATE : ChangeCause.REPEATED_REGISTRATION;
+    }
+
+    @Override
     public boolean isAlreadyAppliedTo(NamespaceState state) {
         return state.live(id)
                 .filter(node -> isSameSession(node) && node.details().isRepeatedBy(details))
@@ -244,7 +263,7 @@ public record RegisterNode(NodeId id, NodeDetails details, Intent intent, Settin
     private void checkNodeQuotas(NamespaceState state) {
         if (state.live(id).isPresent()) {
             return; // The node is already registered, so this registration does not count against the node
-            // settings.quotas().
+            // quotas.
         }
         if (state.liveCount() >= settings.quotas().nodes()) {
             throw quotaExceeded(

@@ -115,7 +115,7 @@ public final class Registry implements AutoCloseable {
             throws IOException {
         Map<NamespaceName, StoredNamespace> stored = store.load();
         this.store = store;
-        this.writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, ticker));
+        this.writer = new RegistryWriter(store, audit, listeners, clock, ticker);
         this.listeners = List.copyOf(listeners);
         this.clock = clock;
         this.readTimeout = readTimeout;

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
@@ -13,6 +14,7 @@ import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.NamespaceRegistry.Suspension;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +62,7 @@ final class RegistryWriter implements AutoCloseable {
     private final RegistryStore store;
     private final AuditSink audit;
     private final List<RegistryListener> listeners;
+    private final Clock clock;
     private final StoreHealth health;
     /**
      * The namespaces that have queued commands. An empty Optional is added to wake the writer thread without naming a
@@ -100,11 +103,12 @@ final class RegistryWriter implements AutoCloseable {
      */
     private final List<Batch> batchesAfterInDoubt = new ArrayList<>();
 
-    RegistryWriter(RegistryStore store, AuditSink audit, List<RegistryListener> listeners, StoreHealth health) {
+    RegistryWriter(RegistryStore store, AuditSink audit, List<RegistryListener> listeners, Clock clock, Ticker ticker) {
         this.store = store;
         this.audit = audit;
         this.listeners = List.copyOf(listeners);
-        this.health = health;
+        this.clock = clock;
+        this.health = new StoreHealth(clock, ticker);
     }
 
     void refuseCallers(Predicate<CallIdentity> condition) {
@@ -276,7 +280,7 @@ final class RegistryWriter implements AutoCloseable {
                         .completeExceptionally(Refusal.NAMESPACE_CLOSING.because(
                                 "the namespace is about to be deleted; retry in case it is kept"));
             } else {
-                Decision decision = Decision.of(namespace, pending, state);
+                Decision decision = Decision.of(namespace, pending, state, clock.instant());
                 decisions.add(decision);
                 state = decision.after();
             }

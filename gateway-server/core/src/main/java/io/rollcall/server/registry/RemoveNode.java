@@ -24,19 +24,30 @@ public record RemoveNode(NodeId id, long incarnationNumber, Kind kind, String fa
      */
     public enum Kind {
         /** The node stops, and may return. */
-        STOP,
+        STOP(ChangeCause.DEREGISTRATION),
         /** The node leaves its cluster permanently. */
-        RETIREMENT,
+        RETIREMENT(ChangeCause.RETIREMENT),
         /** The node's server has failed. */
-        FAILURE,
+        FAILURE(ChangeCause.FAILURE_REPORT),
         /** An operator stops the node. */
-        EVICTION,
+        EVICTION(ChangeCause.EVICTION),
         /** An operator has taken away the node's access. */
-        REVOCATION
+        REVOCATION(ChangeCause.REVOCATION);
+
+        private final ChangeCause cause;
+
+        Kind(ChangeCause cause) {
+            this.cause = cause;
+        }
     }
 
     /** @param found whether a matching node existed and was removed */
     public record Removal(boolean found, NamespaceState state) {}
+
+    @Override
+    public ChangeCause cause() {
+        return kind.cause;
+    }
 
     @Override
     public Map<String, Object> parameters() {

@@ -14,6 +14,11 @@ import java.util.Map;
 public record RemoveStoppedNode(NodeId id) implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.STOPPED_NODE_REMOVAL;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value());
     }

@@ -17,6 +17,11 @@ public record ReportExit(NodeId id, long incarnationNumber, String failure, Inst
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.EXIT_REPORT;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber));
     }

@@ -20,6 +20,11 @@ public record ReportKilled(NodeId reporter, long incarnationNumber, Map<NodeId, 
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.KILL_REPORT;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("reporter", reporter.value(), "incarnation", Incarnation.unsigned(incarnationNumber));
     }

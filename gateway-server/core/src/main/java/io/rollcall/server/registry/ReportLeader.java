@@ -28,8 +28,8 @@ public record ReportLeader(
     public record Report(boolean accepted, String message, NamespaceState state) {}
 
     @Override
-    public String name() {
-        return "UpdateLeader";
+    public ChangeCause cause() {
+        return ChangeCause.LEADER_REPORT;
     }
 
     @Override

@@ -30,6 +30,11 @@ public record ReportReady(
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.READY_REPORT;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber), "epoch", epoch);
     }

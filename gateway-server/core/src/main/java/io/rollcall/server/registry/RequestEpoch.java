@@ -46,6 +46,11 @@ public record RequestEpoch(
             NamespaceState state, Optional<EpochWait> remaining, Duration untilProbe, List<MemberProcess> toCheck) {}
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.EPOCH_REQUEST;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber));
     }

@@ -22,6 +22,11 @@ public record ResetBootstrap(boolean force, long expectedEpoch, String reason, I
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.RESET;
+    }
+
+    @Override
     public Map<String, Object> parameters() {
         return Map.of("force", force, "epoch", expectedEpoch, "reason", reason);
     }

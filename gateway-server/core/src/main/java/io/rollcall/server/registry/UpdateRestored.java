@@ -20,6 +20,11 @@ public record UpdateRestored(
         implements Command<NamespaceState> {
 
     @Override
+    public ChangeCause cause() {
+        return ChangeCause.RESTORE_UPDATE;
+    }
+
+    @Override
     public NamespaceState decide(Draft draft) {
         Bootstrap bootstrap = draft.state().bootstrap();
         bootstrap.restored().ifPresent(before -> {

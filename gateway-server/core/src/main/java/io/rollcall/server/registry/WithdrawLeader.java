@@ -18,8 +18,8 @@ import java.util.Map;
 public record WithdrawLeader(NodeId id, long incarnationNumber, long term, Instant now)
         implements Command<NamespaceState> {
     @Override
-    public String name() {
-        return "UpdateLeader";
+    public ChangeCause cause() {
+        return ChangeCause.LEADER_WITHDRAWAL;
     }
 
     @Override

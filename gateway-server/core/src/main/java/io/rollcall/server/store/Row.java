@@ -3,6 +3,7 @@ package io.rollcall.server.store;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.ChangeCause;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -12,6 +13,8 @@ import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.store.records.StoredJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +101,7 @@ public final class Row<T> {
 
     /**
      * The body of a row that stores a log entry. Components that do not apply to the entry's type of change are null.
+     * So are the cause and the time in a row of an earlier release.
      */
     public record LogEntryBody(
             long epoch,
@@ -105,19 +109,23 @@ public final class Row<T> {
             @Nullable NodeId removed,
             @Nullable SessionEnd ended,
             @Nullable LeaderRegister leader,
-            @Nullable Bootstrap bootstrap) {
+            @Nullable Bootstrap bootstrap,
+            @Nullable ChangeCause cause,
+            @Nullable Instant time) {
 
         /** Returns the stored form of a log entry. */
         public static LogEntryBody of(LogEntry entry) {
             long epoch = entry.epoch();
+            SessionEnd ended = entry.change().ended().orElse(null);
+            Instant time = entry.time();
+            ChangeCause cause = time == null ? null : entry.cause();
             return switch (entry.change()) {
-                case Change.NodeChanged(var node, var ended) ->
-                    new LogEntryBody(epoch, node, null, ended.orElse(null), null, null);
-                case Change.NodeRemoved(var _, var node, var ended) ->
-                    new LogEntryBody(epoch, null, node, ended.orElse(null), null, null);
-                case Change.LeaderChanged(var _, var leader) -> new LogEntryBody(epoch, null, null, null, leader, null);
-                case Change.BootstrapChanged(var _, var bootstrap) ->
-                    new LogEntryBody(epoch, null, null, null, null, bootstrap);
+                case Change.NodeChanged it -> new LogEntryBody(epoch, it.node(), null, ended, null, null, cause, time);
+                case Change.NodeRemoved it -> new LogEntryBody(epoch, null, it.node(), ended, null, null, cause, time);
+                case Change.LeaderChanged it ->
+                    new LogEntryBody(epoch, null, null, null, it.leader(), null, cause, time);
+                case Change.BootstrapChanged it ->
+                    new LogEntryBody(epoch, null, null, null, null, it.bootstrap(), cause, time);
             };
         }
 
@@ -128,19 +136,24 @@ public final class Row<T> {
          *     entry reuses that instance to save memory.
          */
         public LogEntry at(long revision, NodeMap current) throws IOException {
+            return new LogEntry(
+                    change(revision, current), epoch, Objects.requireNonNullElse(cause, ChangeCause.UNKNOWN), time);
+        }
+
+        private Change change(long revision, NodeMap current) throws IOException {
             if (node != null) {
                 Node now = current.get(node.id());
                 Node shared = now != null && now.equals(node) ? now : node;
-                return new LogEntry(new Change.NodeChanged(shared, Optional.ofNullable(ended)), epoch);
+                return new Change.NodeChanged(shared, Optional.ofNullable(ended));
             }
             if (removed != null) {
-                return new LogEntry(new Change.NodeRemoved(revision, removed, Optional.ofNullable(ended)), epoch);
+                return new Change.NodeRemoved(revision, removed, Optional.ofNullable(ended));
             }
             if (leader != null) {
-                return new LogEntry(new Change.LeaderChanged(revision, leader), epoch);
+                return new Change.LeaderChanged(revision, leader);
             }
             if (bootstrap != null) {
-                return new LogEntry(new Change.BootstrapChanged(revision, bootstrap), epoch);
+                return new Change.BootstrapChanged(revision, bootstrap);
             }
             throw new IOException(
                     "the change log entry for revision " + revision + " is invalid: it describes no change");

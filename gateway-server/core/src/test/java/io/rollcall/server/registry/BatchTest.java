@@ -31,7 +31,8 @@ class BatchTest {
             NamespaceRegistry namespace =
                     new NamespaceRegistry(new NamespaceName(name), state, _ -> {}, ReadBarrier.Timeout.THREE_SECONDS);
             for (int node = 1; node <= NODES; node++) {
-                Decision decision = Decision.of(namespace, pending(Registrations.command(node, node)), state);
+                Decision decision =
+                        Decision.of(namespace, pending(Registrations.command(node, node)), state, Instant.EPOCH);
                 decisions.add(decision);
                 state = decision.after();
             }
@@ -108,7 +109,7 @@ class BatchTest {
         TestOwnership ownership = new TestOwnership(Duration.ZERO);
         other.setOwnership(ownership);
         Pending<?> removal = pending(Registrations.removal(1, 1));
-        decisions.add(Decision.of(other, removal, empty));
+        decisions.add(Decision.of(other, removal, empty, Instant.EPOCH));
 
         Batch.pack(decisions, Limits.NONE).getFirst().reply();
         assertThat(removal.reply()).isNotDone();

@@ -42,7 +42,8 @@ class DecisionTest {
                         CallIdentity.GATEWAY,
                         new ResetBootstrap(true, 0, "a test", Instant.EPOCH),
                         new CompletableFuture<>()),
-                state);
+                state,
+                Instant.EPOCH);
     }
 
     @Test
@@ -101,7 +102,10 @@ class DecisionTest {
                         Instant.EPOCH));
         for (Command<?> command : commands) {
             Decision whole = Decision.of(
-                    alpha, new Pending<>(CallIdentity.GATEWAY, command, new CompletableFuture<>()), waiting.state());
+                    alpha,
+                    new Pending<>(CallIdentity.GATEWAY, command, new CompletableFuture<>()),
+                    waiting.state(),
+                    Instant.EPOCH);
             assertThat(whole.splitToFit(new Limits(100, 1)))
                     .hasSizeGreaterThan(8)
                     .map(Decision::after)

@@ -53,8 +53,8 @@ class NamespaceRegistryTest {
 
     private record SizedCommand(int estimatedBytes) implements Command<String> {
         @Override
-        public String name() {
-            return "Sized";
+        public ChangeCause cause() {
+            return ChangeCause.UNKNOWN;
         }
 
         @Override

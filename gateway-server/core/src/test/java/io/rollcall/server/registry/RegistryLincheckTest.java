@@ -37,7 +37,8 @@ public class RegistryLincheckTest {
             new InMemoryStore(new SecureRandom()),
             new DiscardingAuditSink(),
             List.of(),
-            new StoreHealth(Clock.systemUTC(), System::nanoTime));
+            Clock.systemUTC(),
+            System::nanoTime);
 
     private final NamespaceRegistry alpha = new NamespaceRegistry(
             ALPHA, NamespaceState.empty(Instant.EPOCH), writer::wake, ReadBarrier.Timeout.THREE_SECONDS);

@@ -237,8 +237,8 @@ class RegistryWriterTest {
 
     private record CrashingCommand() implements Command<String> {
         @Override
-        public String name() {
-            return "CrashingCommand";
+        public ChangeCause cause() {
+            return ChangeCause.UNKNOWN;
         }
 
         @Override

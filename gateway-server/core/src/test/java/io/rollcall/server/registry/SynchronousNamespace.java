@@ -28,6 +28,7 @@ public final class SynchronousNamespace {
 
     private NamespaceState state = NamespaceState.empty(NOW);
     private final List<Change> history = new ArrayList<>();
+    private final List<LogEntry> entries = new ArrayList<>();
 
     public NamespaceState state() {
         return state;
@@ -35,6 +36,11 @@ public final class SynchronousNamespace {
 
     public List<Change> history() {
         return history;
+    }
+
+    /** Returns all changes as they are stored, with their causes and times. */
+    public List<LogEntry> entries() {
+        return entries;
     }
 
     /** Makes the following changes on a new branch, as a new owner does. */
@@ -145,6 +151,7 @@ public final class SynchronousNamespace {
                     + firstReply + ")");
         }
         draft.entries().forEach(entry -> history.add(entry.change()));
+        entries.addAll(draft.entries(command.causeIn(state), now));
         state = draft.state();
         return reply;
     }

@@ -82,8 +82,8 @@ class WriterOutOfMemoryTest {
 
     private final class Register implements Command<String> {
         @Override
-        public String name() {
-            return "Register";
+        public ChangeCause cause() {
+            return ChangeCause.UNKNOWN;
         }
 
         @Override

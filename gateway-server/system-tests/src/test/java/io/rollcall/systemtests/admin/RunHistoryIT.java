@@ -42,7 +42,8 @@ class RunHistoryIT {
         try (InProcessGateway gateway = builder.start()) {
             runSeeds(gateway);
             assertRuns(gateway);
-            assertThat(AdminCli.at(gateway).ok("status lab --events").out()).contains(" times since ");
+            assertThat(AdminCli.at(gateway).ok("status lab --events").out())
+                    .containsSubsequence("run seed-2", "run seed-3", "diverged", "run seed-4");
             assertThat(AdminCli.at(gateway).ok("status lab --events --json").out())
                     .doesNotContain("repeats");
         }
@@ -60,7 +61,7 @@ class RunHistoryIT {
                             "seed-2");
             String events = page.replaceFirst("(?s).*id=\"run-3\" href=\"([^\"]*)\".*", "$1")
                     .replace("&amp;", "&");
-            assertThat(console.page(events)).contains("seed-3");
+            assertThat(console.page(events)).contains("seed-3", "diverged").doesNotContain("seed-2", "seed-4");
 
             AdminCli admin = AdminCli.at(gateway);
             admin.ok("namespace delete lab --yes");

@@ -253,6 +253,7 @@ class StatusCommandIT {
         cluster.admin.assertFails("status alpha 1 --check", 2, "NODE cannot be combined with --check");
         cluster.admin.assertFails("status alpha 1 --since 1h", 2, "requires --events");
         cluster.admin.assertFails("status alpha --events --wait 1h", 2, "--events cannot be combined with --wait");
+        cluster.admin.assertFails("status alpha --updates", 2, "--updates requires --events");
         cluster.admin.assertFails("status --events", 2, "requires the argument NAMESPACE");
         assertThat(AdminCli.run("status --wait 1h", "--credentials=" + dir).exitCode())
                 .isEqualTo(4);

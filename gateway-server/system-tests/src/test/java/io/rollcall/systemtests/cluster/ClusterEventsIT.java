@@ -60,7 +60,7 @@ class ClusterEventsIT {
                 assertThat(changes(restarted, console))
                         .containsOnlyOnce("Node 1 registered")
                         .containsOnlyOnce("Node 2 registered")
-                        .containsOnlyOnce("Node 2 was deregistered");
+                        .containsOnlyOnce("Node 2 was evicted");
                 assertThat(withSessionOf(console, restarted).page("/events?kind=all"))
                         .contains("so that another gateway can take it over")
                         .doesNotContain("stopped serving");

@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests the node and event pages in Chromium. */
 class NodePagesIT extends ChromiumIT {
@@ -169,20 +172,47 @@ class NodePagesIT extends ChromiumIT {
 
     @Test
     void aPeriodOfEvents_canBeEdited_andUnfoldedRepeatsSurviveLiveUpdates() throws IOException {
-        fixture.join("alpha", TestNode.failed(2));
-        fixture.join("alpha", TestNode.failed(2));
-        String path = "/events?namespace=alpha&from=2001-01-02T04:19:00Z";
+        fixture.join("alpha", TestNode.node(2));
+        fixture.update("alpha", 2, 2);
+        String path = "/events?namespace=alpha&updates=true&from=2001-01-02T04:19:00Z";
         Page page = open(ColorScheme.LIGHT, 1440, path);
-        Locator repeats = page.locator("tr:has-text('Node 2 failed') .repeats");
+        Locator repeats = page.locator("tr:has-text('Node 2 updated') .repeats");
         repeats.locator("summary").click();
-        fixture.join("alpha", TestNode.failed(2));
+        fixture.update("alpha", 2, 1);
         assertThat(repeats.locator("a").nth(2)).isVisible();
         assertThat(page).hasURL(url(path));
 
-        page.getByLabel("To (UTC)").fill("2001-01-02T04:23");
+        page.getByLabel("To (UTC)").fill("2001-01-02");
         assertThat(page.locator("main")).containsText("No events match this filter");
         page.getByText("Clear times").click();
         assertThat(repeats).containsText("3 times since");
+        assertThat(BROWSER.errors()).isEmpty();
+    }
+
+    @Test
+    void aSearchAndAnExport_followTheCursorThroughTheWholeLog() throws IOException {
+        fixture.join("alpha", TestNode.failed(2));
+        fixture.logRefusals("alpha", 12_000);
+        fixture.join("alpha", TestNode.failed(3));
+        Page page = open(ColorScheme.DARK, 390, "/namespaces/alpha/events?kind=all&text=lease+expired");
+
+        assertThat(page.locator("[data-event] th")).containsText(new String[] {"Node 3 failed", "Node 2 failed"});
+        assertThat(page.locator("#event-end")).containsText("The log goes back to");
+        assertThat(page.locator("#event-end a, [data-no-match]")).hasCount(0);
+        assertThat(page.locator("#live-state")).hasText("Paused for a long search");
+        PageChecks.check(page, "events-searched");
+
+        page.locator("#events-text").fill("nothing has this text");
+        assertThat(page.locator("#event-end")).containsText("No events match this filter");
+
+        page.locator("#events-text").fill("");
+        Download export = page.waitForDownload(() -> page.dblclick("#export"));
+        JsonNode saved = JsonMapper.shared().readTree(export.path());
+        assertThat(saved.get("events").valueStream().map(event -> event.get("id")))
+                .hasSizeGreaterThan(12_003)
+                .doesNotHaveDuplicates();
+        assertThat(saved.has("next")).isFalse();
+        assertThat(page.locator("#export-status")).containsText("Exported 12,0");
         assertThat(BROWSER.errors()).isEmpty();
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
 import com.ethlo.time.ITU;
+import com.google.common.base.Enums;
 import com.google.common.base.Strings;
 import com.google.common.primitives.Ints;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
@@ -9,6 +10,7 @@ import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
 import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.registry.ChangeCause;
 import io.rollcall.server.registry.advice.Severity;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;
@@ -82,12 +84,9 @@ final class EventDescriber {
             boolean isOfDeletedNamespace) {
         EventDescriber describer = new EventDescriber(record, isInCluster);
         String time = describer.text("time");
-        String reason = describer.text("reason");
-        String cause = describer.textOr("cause", "reason");
+        EventId id = new EventId(record.scope(), record.number());
         Optional<ChangeDescriber> changes = describer.changes();
-        Instant at = time.isEmpty()
-                ? Instant.ofEpochMilli(record.number() / 1_000)
-                : ITU.parseDateTime(time).toInstant();
+        Instant at = time.isEmpty() ? id.time() : ITU.parseDateTime(time).toInstant();
         // Add machine names to the node IDs, except in the record of an enrollment or renewal request. That record
         // already names the machine that sent the request, which may differ from the machine that is enrolled with this
         // ID.
@@ -95,32 +94,38 @@ final class EventDescriber {
                 text -> describer.fields.containsKey("key") ? text : names.addTo(text, describer.namespace, at);
         List<String> descriptions =
                 changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence()));
+        GatewayEvent.Details details = new GatewayEvent.Details(
+                descriptions.stream().map(named).toList(),
+                describer.message(),
+                changes.map(ChangeDescriber::nodes).orElseGet(describer::nodes),
+                changes.flatMap(ChangeDescriber::severity).or(describer::severity));
+        EventOrigin origin = isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG;
         return new GatewayEvent(
-                new EventId(record.scope(), record.number()),
-                OptionalLong.of(record.seq()),
+                id,
                 at,
                 kind(record.category()),
-                describer.namespace,
+                new GatewayEvent.Source(origin, OptionalLong.of(record.seq()), isOfDeletedNamespace, true),
                 named.apply(describer.capitalized(
                         changes.map(all -> all.summary(focus)).orElseGet(descriptions::getFirst))),
-                descriptions.stream().map(named).toList(),
-                describer.caller(),
-                describer.text("from"),
-                describer.text("serial"),
-                describer.kind == Kind.ENROLLMENT ? "Enroll" : describer.text("method"),
-                reason,
-                cause,
-                describer.message(),
-                RefusalAdvice.forCaller(
-                        RefusalAdvice.of(cause),
-                        describer.namespace,
-                        describer.nodes().stream().mapToInt(id -> id).findFirst()),
-                changes.map(ChangeDescriber::nodes).orElseGet(describer::nodes),
-                isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG,
-                changes.flatMap(ChangeDescriber::severity).or(describer::severity),
-                changes.flatMap(ChangeDescriber::epoch),
-                describer.text("action_id"),
-                isOfDeletedNamespace);
+                details,
+                describer.request(),
+                describer.failure(),
+                changes.map(all -> all.change(record.category() == Category.UPDATE)));
+    }
+
+    private GatewayEvent.Request request() {
+        String method = kind == Kind.ENROLLMENT ? "Enroll" : text("method");
+        return new GatewayEvent.Request(caller(), text("from"), text("serial"), method, text("action_id"));
+    }
+
+    private GatewayEvent.Failure failure() {
+        String cause = textOr("cause", "reason");
+        if (cause.isEmpty()) {
+            return GatewayEvent.Failure.NONE;
+        }
+        OptionalInt node = nodes().stream().mapToInt(id -> id).findFirst();
+        return new GatewayEvent.Failure(
+                text("reason"), cause, RefusalAdvice.forCaller(RefusalAdvice.of(cause), namespace, node));
     }
 
     private Optional<Severity> severity() {
@@ -164,7 +169,16 @@ final class EventDescriber {
     }
 
     static EventKind kind(Category category) {
-        return category == Category.ACCOUNT ? EventKind.ACTION : EventKind.valueOf(category.name());
+        return switch (category) {
+            case CHANGE, UPDATE -> EventKind.CHANGE;
+            case ACTION, ACCOUNT -> EventKind.ACTION;
+            case ENROLLMENT -> EventKind.ENROLLMENT;
+            case ACCESS -> EventKind.ACCESS;
+            case REFUSAL -> EventKind.REFUSAL;
+            case CONFIGURATION -> EventKind.CONFIGURATION;
+            case CONSOLE -> EventKind.CONSOLE;
+            case GATEWAY -> EventKind.GATEWAY;
+        };
     }
 
     private Optional<ChangeDescriber> changes() {
@@ -172,8 +186,7 @@ final class EventDescriber {
             return Optional.empty();
         }
         Map<?, ?> request = fields.get("request") instanceof Map<?, ?> parameters ? parameters : Map.of();
-        String method = request.containsKey("repeated") ? ChangeDescriber.UPDATE : text("method");
-        ChangeDescriber describer = new ChangeDescriber(method, changes);
+        ChangeDescriber describer = new ChangeDescriber(changeCause(request), changes);
         if (request.containsKey("ca_request")) {
             describer = describer.withCaRequestOf(request.get("node"));
         }
@@ -181,6 +194,15 @@ final class EventDescriber {
             describer = describer.withExplanationOf(request.get("node"), explanation);
         }
         return Optional.of(describer);
+    }
+
+    /** A record of an earlier release has only the method, and says whether a registration was repeated. */
+    private ChangeCause changeCause(Map<?, ?> request) {
+        return Enums.getIfPresent(ChangeCause.class, text("change_cause").toUpperCase(Locale.ROOT))
+                .toJavaUtil()
+                .orElseGet(() -> request.containsKey("repeated")
+                        ? ChangeCause.REPEATED_REGISTRATION
+                        : ChangeCause.ofMethod(text("method")));
     }
 
     /** Capitalizes a sentence unless it starts with the caller's name, because names are case-sensitive. */
@@ -268,7 +290,7 @@ final class EventDescriber {
 
     private String refusedSignIn() {
         if (text("reason").equals(RefusalReason.UNKNOWN_TOKEN.name())) {
-            return "an API token";
+            return user().isEmpty() ? "an API token" : "the expired or revoked API token " + user();
         }
         return user().isEmpty() ? "a sign-in" : "a sign-in of " + user();
     }

@@ -32,8 +32,9 @@ final class LoggedChanges {
         // Each change has at most one audit record, but historyLength records are not enough. The log also holds
         // summary records, and records of changes that failed to commit.
         int limit = 2 * historyLength + 100;
-        for (ListedRecord record : audit.reader()
-                .listedBefore(0, Long.MAX_VALUE, "", List.of(namespace.value()), Set.of(Category.CHANGE), limit)) {
+        Set<Category> categories = Set.of(Category.CHANGE, Category.UPDATE);
+        for (ListedRecord record :
+                audit.reader().listedBefore(0, Long.MAX_VALUE, "", List.of(namespace.value()), categories, limit)) {
             if (!audit.trail().isUncommitted(record)
                     && EventDescriber.parse(record).get("changes") instanceof List<?> logged) {
                 logged.forEach(fields -> changes.add(key((Map<?, ?>) fields)));

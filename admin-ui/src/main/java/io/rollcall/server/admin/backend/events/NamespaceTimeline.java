@@ -3,18 +3,25 @@ package io.rollcall.server.admin.backend.events;
 import io.rollcall.server.admin.backend.events.ReplicatedEvent.RegistryChange;
 import io.rollcall.server.admin.backend.events.ReplicatedEvent.Takeover;
 import io.rollcall.server.admin.view.EventId;
-import io.rollcall.server.registry.Change;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.registry.Branches;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.store.RetainedEntries;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain ReplicatedEvent replicated events} of one namespace. Thread-safe; readers take no lock.
@@ -34,60 +41,73 @@ final class NamespaceTimeline {
 
     private final String namespace;
     private final NavigableMap<EventId, RegistryChange> changes = new ConcurrentSkipListMap<>();
+    private final NavigableMap<EventId, RegistryChange> updates = new ConcurrentSkipListMap<>();
     private final NavigableMap<EventId, Takeover> takeovers = new ConcurrentSkipListMap<>();
-    private final RetainedEntries retention = new RetainedEntries(); // guarded by this, as are the following fields
-    private final MethodInference methods = new MethodInference();
-    private Instant latestTime = Instant.EPOCH;
+
+    private final RetainedEntries retention = new RetainedEntries(); // guarded by this, as are the next two fields
+    /** The time of each retained entry, oldest first. */
+    private final Deque<Instant> times = new ArrayDeque<>();
+
     private long latestNumber;
+    private volatile @Nullable Instant completeSince;
 
-    NamespaceTimeline(String namespace) {
+    /** @param state the state from which this gateway follows the namespace, whose history may no longer be retained */
+    NamespaceTimeline(String namespace, NamespaceState state, Instant now) {
         this.namespace = namespace;
-    }
-
-    /** Adds the history that was loaded at startup. An entry without a time gets the time of the entry before it. */
-    synchronized void load(NamespaceState state, List<LogEntry> history, Predicate<LogEntry> isLogged, Instant now) {
-        latestTime = times(history).findFirst().orElse(now);
-        history.forEach(entry -> add(List.of(entry), isLogged, latestTime));
-        methods.continueFrom(state);
+        this.completeSince = state.isEmpty() ? null : now;
     }
 
     /**
-     * Adds an event for each log entry of one commit.
+     * Adds an event for each of the namespace's next log entries.
      *
      * @param isLogged tests whether an entry is already in this gateway's audit log. Such an entry gets no event here,
      *     because the console would list it twice.
-     * @param estimate the time to show if none of the entries contains a timestamp
      */
-    synchronized void add(
-            NamespaceState after, List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
-        add(entries, isLogged, estimate);
-        methods.continueFrom(after);
-    }
-
-    private void add(List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
+    synchronized void add(NamespaceState after, List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant now) {
         if (entries.isEmpty()) {
             return;
         }
-        // A log entry has no timestamp of its own, but the node status or leader change in it has one, so use that. If
-        // an entry only updates a node's details, that timestamp still dates from an earlier status change. Therefore,
-        // ignore any timestamp that is not later than the previous event's.
-        Instant before = latestTime;
-        Instant time = times(entries).filter(before::isBefore).findFirst().orElse(estimate);
+        // Of an earlier release's entries, we know only that they precede the first entry that has a time.
+        Instant upperBound = entries.stream()
+                .map(LogEntry::time)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(now);
         for (LogEntry entry : entries) {
-            String method = methods.next(entry.change());
-            Optional<Instant> own = timeOf(entry.change());
-            time = own.filter(time::isBefore).orElse(time);
+            Instant time = Objects.requireNonNullElse(entry.time(), upperBound);
+            times.addLast(time);
             if (!isLogged.test(entry)) {
-                latestNumber = Math.max(latestNumber + 1, time.toEpochMilli() * 1_000 + CHANGE_MICROS);
-                EventId id = new EventId(namespace, latestNumber);
-                changes.put(id, new RegistryChange(id, entry, method, own.equals(Optional.of(time))));
+                EventId id = nextId(time);
+                (entry.isUpdate() ? updates : changes).put(id, new RegistryChange(id, entry));
             }
         }
-        latestTime = time;
-        long oldest = retention.add(entries, LogEntry::estimatedBytes);
-        while (!changes.isEmpty() && changes.firstEntry().getValue().entry().revision() < oldest) {
-            changes.pollFirstEntry();
+        dropBefore(retention.add(entries, LogEntry::estimatedBytes), after);
+    }
+
+    private EventId nextId(Instant time) {
+        long next = Math.max(latestNumber + 1, time.toEpochMilli() * 1_000);
+        latestNumber = next + Math.max(0, CHANGE_MICROS - next % 1_000);
+        return new EventId(namespace, latestNumber);
+    }
+
+    private void dropBefore(long oldestRevision, NamespaceState state) {
+        for (NavigableMap<EventId, RegistryChange> events : List.of(changes, updates)) {
+            while (!events.isEmpty() && events.firstEntry().getValue().entry().revision() < oldestRevision) {
+                events.pollFirstEntry();
+            }
         }
+        while (times.size() > state.revision() - oldestRevision + 1) {
+            times.removeFirst();
+        }
+        List<Branches.Branch> branches = state.branches().oldestFirst();
+        boolean isWhole =
+                oldestRevision <= (branches.isEmpty() ? 1 : branches.getFirst().first());
+        completeSince = isWhole ? null : times.peekFirst();
+    }
+
+    /** Returns the time before which changes may be missing, or empty if the namespace's whole history is retained. */
+    Optional<Instant> completeSince() {
+        return Optional.ofNullable(completeSince);
     }
 
     synchronized void addTakeover(Instant time, String from, String to) {
@@ -99,25 +119,22 @@ final class NamespaceTimeline {
         }
     }
 
-    /**
-     * Returns the events that precede the given ID, as one iterator for registry changes and one for takeovers. Each
-     * iterator starts with its newest event.
-     */
-    Stream<Iterator<? extends ReplicatedEvent>> before(EventId id) {
-        return Stream.of(changes, takeovers)
-                .map(events ->
-                        events.headMap(id, false).descendingMap().values().iterator());
-    }
-
-    private static Stream<Instant> times(List<LogEntry> entries) {
-        return entries.stream().flatMap(entry -> timeOf(entry.change()).stream());
-    }
-
-    private static Optional<Instant> timeOf(Change change) {
-        return switch (change) {
-            case Change.NodeChanged(var node, var _) -> Optional.of(node.statusSince());
-            case Change.LeaderChanged(var _, var leader) -> Optional.of(leader.since());
-            case Change.NodeRemoved _, Change.BootstrapChanged _ -> Optional.empty();
-        };
+    /** Returns the events that the query may select, as several iterators. Each starts with its newest event. */
+    Stream<Iterator<? extends ReplicatedEvent>> candidates(EventQuery query) {
+        List<NavigableMap<EventId, ? extends ReplicatedEvent>> selected = new ArrayList<>();
+        if (query.mayMatch(EventKind.CHANGE)) {
+            selected.add(changes);
+            if (query.filter().hasUpdates()) {
+                selected.add(updates);
+            }
+        }
+        if (query.mayMatch(EventKind.GATEWAY)) {
+            selected.add(takeovers);
+        }
+        return selected.stream()
+                .map(events -> events.headMap(query.end(), false)
+                        .descendingMap()
+                        .values()
+                        .iterator());
     }
 }

@@ -2,10 +2,8 @@ package io.rollcall.server.admin.backend.events;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
-import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
-import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.cluster.membership.Member;
@@ -17,7 +15,7 @@ import io.rollcall.server.store.audit.Audit;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Collections;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -26,8 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +38,6 @@ public final class ReplicatedEvents implements RegistryListener {
     public static final Duration OWNER_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(ReplicatedEvents.class);
-    private static final int MAX_EXAMINED = 10_000;
 
     private final Audit audit;
     private final Supplier<Optional<ClusterStatus>> cluster;
@@ -80,10 +77,10 @@ public final class ReplicatedEvents implements RegistryListener {
         if (!isInCluster) {
             return;
         }
-        NamespaceTimeline timeline = new NamespaceTimeline(namespace.value());
+        NamespaceTimeline timeline = new NamespaceTimeline(namespace.value(), state, clock.instant());
         timelines.put(namespace.value(), timeline);
         try {
-            timeline.load(
+            timeline.add(
                     state,
                     history,
                     history.isEmpty() ? _ -> false : new LoggedChanges(audit, namespace, history.size())::contains,
@@ -138,33 +135,35 @@ public final class ReplicatedEvents implements RegistryListener {
     }
 
     /**
-     * Returns the newest matching events, at most {@code query.limit() + 1} of them. The events of namespaces that the
-     * user may not see are not examined, so they affect neither the result nor how long the query takes (I1).
+     * Returns the events that the query may select, newest first. The events of namespaces that the user may not see are
+     * not examined, so they affect neither the result nor how long the query takes (I1).
      */
-    List<GatewayEvent> find(EventQuery query, MachineNames names) {
-        return find(query, names, _ -> true);
-    }
-
-    /** Like {@link #find(EventQuery, MachineNames)}, but describes only the events that pass a cheap test. */
-    List<GatewayEvent> find(EventQuery query, MachineNames names, Predicate<ReplicatedEvent> mayMatch) {
-        if (!query.reason().isEmpty()
-                || Collections.disjoint(query.kinds(), Set.of(EventKind.CHANGE, EventKind.GATEWAY))) {
-            return List.of();
-        }
-        EventId before = query.end();
-        List<Iterator<? extends ReplicatedEvent>> sequences = timelines.entrySet().stream()
-                .filter(named -> query.visible().stream().allMatch(visible -> visible.contains(named.getKey())))
-                .filter(named -> query.namespace().stream().allMatch(named.getKey()::equals))
-                .flatMap(named -> named.getValue().before(before))
+    Iterator<ReplicatedEvent> candidates(EventQuery query) {
+        List<Iterator<? extends ReplicatedEvent>> sequences = timelinesOf(query)
+                .flatMap(timeline -> timeline.candidates(query))
                 .toList();
         return Streams.stream(Iterators.<ReplicatedEvent>mergeSorted(
                         sequences, Comparator.comparing(ReplicatedEvent::id).reversed()))
-                .takeWhile(event -> event.id().number() >= query.period().firstNumber())
-                .limit(MAX_EXAMINED)
-                .filter(mayMatch)
-                .map(event -> event.describe(names))
-                .filter(query::matches)
-                .limit(query.limit() + 1L)
-                .toList();
+                .takeWhile(
+                        event -> event.id().number() >= query.filter().period().firstNumber())
+                .iterator();
+    }
+
+    /** Returns the time before which the query may miss changes that other gateways made, or empty if it misses none. */
+    Optional<Instant> completeSince(EventQuery query) {
+        return timelinesOf(query)
+                .flatMap(timeline -> timeline.completeSince().stream())
+                .max(Comparator.naturalOrder())
+                .filter(since -> query.mayMatch(EventKind.CHANGE)
+                        && query.filter().period().from().stream().allMatch(since::isAfter));
+    }
+
+    private Stream<NamespaceTimeline> timelinesOf(EventQuery query) {
+        if (!query.filter().reason().isEmpty()) {
+            return Stream.empty();
+        }
+        return query.filter().namespace().map(Set::of).orElse(timelines.keySet()).stream()
+                .filter(name -> query.visible().stream().allMatch(visible -> visible.contains(name)))
+                .flatMap(name -> Stream.ofNullable(timelines.get(name)));
     }
 }

@@ -47,11 +47,13 @@ final class Scopes {
 
     private List<String> readable(EventQuery query) throws IOException {
         if (query.visible().isEmpty()) {
-            return query.namespace().isPresent() ? List.of(query.namespace().get()) : reader.scopes();
+            return query.filter().namespace().isPresent()
+                    ? List.of(query.filter().namespace().get())
+                    : reader.scopes();
         }
         return query.visible().get().stream()
                 .filter(name -> !name.equals(AuditEvent.GATEWAY_SCOPE)
-                        && query.namespace().orElse(name).equals(name))
+                        && query.filter().namespace().orElse(name).equals(name))
                 .toList();
     }
 

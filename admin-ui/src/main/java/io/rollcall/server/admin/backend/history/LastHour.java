@@ -2,6 +2,7 @@ package io.rollcall.server.admin.backend.history;
 
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -88,6 +89,12 @@ public final class LastHour implements RegistryListener {
      */
     public Optional<NamespaceHistory> of(NamespaceName namespace) {
         return Optional.ofNullable(hours.get(namespace)).map(NamespaceHour::history);
+    }
+
+    /** Returns the successive leaders of a namespace, oldest first, or an empty list if it has no history. */
+    public List<LeaderSpan> leadersOf(NamespaceName namespace) {
+        NamespaceHour hour = hours.get(namespace);
+        return hour == null ? List.of() : hour.leaders();
     }
 
     public GatewayHistory ofGateway() {

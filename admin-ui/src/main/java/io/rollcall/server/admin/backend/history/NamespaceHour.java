@@ -2,14 +2,15 @@ package io.rollcall.server.admin.backend.history;
 
 import io.rollcall.protocol.NodeState;
 import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.health.ClusterHealth;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One namespace's history for the last hour. The registry's writer thread adds changes, a timer thread takes samples,
@@ -17,19 +18,17 @@ import org.jspecify.annotations.Nullable;
  * microseconds at most.
  */
 final class NamespaceHour {
-    private static final int RINGS = 4;
+    private static final int RINGS = 5;
 
-    /**
-     * The approximate memory usage of one instance, in bytes. Each ring buffer of samples is counted twice, because the
-     * cached history snapshot holds a copy of the buffer. Another 1,024 bytes cover object overhead.
-     */
-    static final int BYTES = 2 * RINGS * SampleRing.BYTES + LeaderSpans.MAX_SPANS * LeaderSpans.SPAN_BYTES + 1_024;
+    /** The approximate memory usage of one instance, in bytes, of which 1,024 cover object overhead. */
+    static final int BYTES = RINGS * SampleRing.BYTES + LeaderSpans.MAX_SPANS * LeaderSpans.SPAN_BYTES + 1_024;
 
     private final LeaderSpans leaders = new LeaderSpans();
     private final SampleRing joined = new SampleRing();
     private final SampleRing left = new SampleRing();
     private final SampleRing ready = new SampleRing();
     private final SampleRing failed = new SampleRing();
+    private final SampleRing ageMillis = new SampleRing();
 
     /** Only the timer thread uses this field. */
     private Counts counts = new Counts(-1, 0, 0);
@@ -40,7 +39,8 @@ final class NamespaceHour {
 
     private int leftSinceSample;
     private Instant sampledAt;
-    private @Nullable NamespaceHistory snapshot;
+    /** The time of the last change that may have affected the counts. */
+    private Instant changedAt;
 
     private record Counts(long revision, int ready, int failed) {}
 
@@ -52,6 +52,7 @@ final class NamespaceHour {
     NamespaceHour(NamespaceState state, List<LogEntry> entries, Instant now) {
         this.state = state;
         this.sampledAt = now;
+        this.changedAt = now;
         addLeaders(entries);
         leaders.add(state.leader());
     }
@@ -65,6 +66,11 @@ final class NamespaceHour {
         // that registers again therefore counts as one departure and one join.
         joinedSinceSample += after.liveCount() - state.liveCount() + ended;
         state = after;
+        for (LogEntry entry : entries) {
+            if (entry.time() != null && !entry.isUpdate()) {
+                changedAt = entry.time();
+            }
+        }
         addLeaders(entries);
     }
 
@@ -83,7 +89,6 @@ final class NamespaceHour {
         for (LogEntry entry : entries) {
             if (entry.change() instanceof Change.LeaderChanged changed) {
                 leaders.add(changed.leader());
-                snapshot = null;
             }
         }
     }
@@ -105,22 +110,25 @@ final class NamespaceHour {
     private synchronized void add(Counts sampled, Instant now) {
         ready.add(sampled.ready());
         failed.add(sampled.failed());
+        ageMillis.add(Math.clamp(Duration.between(changedAt, now).toMillis(), 0, Integer.MAX_VALUE));
         joined.add(joinedSinceSample);
         left.add(leftSinceSample);
         joinedSinceSample = 0;
         leftSinceSample = 0;
         leaders.removeBefore(now.minus(LastHour.HOUR));
         sampledAt = now;
-        snapshot = null;
+    }
+
+    synchronized List<LeaderSpan> leaders() {
+        return leaders.all();
     }
 
     synchronized NamespaceHistory history() {
-        NamespaceHistory history = snapshot;
-        if (history == null) {
-            history = new NamespaceHistory(
-                    sampledAt, leaders.all(), joined.samples(), left.samples(), ready.samples(), failed.samples());
-            snapshot = history;
-        }
-        return history;
+        return new NamespaceHistory(
+                sampledAt,
+                leaders.all(),
+                joined.samples(),
+                left.samples(),
+                new NamespaceHistory.Counts(ready.samples(), failed.samples(), ageMillis.samples(), changedAt));
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.web.chart;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.admin.view.NodeCells.Cell;
 import io.rollcall.server.admin.view.Samples;
@@ -12,6 +13,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.health.ClusterHealth;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -61,6 +63,11 @@ public final class ChartFacade {
      */
     public Optional<NamespaceHistory> history(String namespace) {
         return access.visible(namespace).flatMap(backend.lastHour()::of);
+    }
+
+    /** Like {@link #history}, but returns only the leaders, which is much cheaper. */
+    public List<LeaderSpan> leaders(String namespace) {
+        return access.visible(namespace).map(backend.lastHour()::leadersOf).orElse(List.of());
     }
 
     /**

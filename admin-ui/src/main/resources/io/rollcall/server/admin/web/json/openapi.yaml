@@ -562,6 +562,7 @@ paths:
       description: >-
         The records are not checked for tampering. With etcd as the store, they can include a change that was never
         committed. For a failed TLS handshake, the caller is the identity that the client claimed, which is unverified.
+        One request examines a limited number of records, so repeat it for as long as the response has the field next.
       parameters:
         - {name: namespace, in: query, schema: {type: string}}
         - name: kind
@@ -587,7 +588,7 @@ paths:
         - name: before
           in: query
           schema: {type: string}
-          description: The id of the last event of the previous response.
+          description: The field next of the previous response, or the id of an event.
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}}
         - name: view
           in: query
@@ -596,6 +597,8 @@ paths:
             With outcomes, each action is one event, and the kind refusal includes refused sign-ins, tokens and actions.
             The value history also omits the events of deleted namespaces.
         - {name: fold, in: query, schema: {type: boolean}, description: "Whether an event stands for its earlier repeats too, as in the console."}
+        - {name: updates, in: query, schema: {type: boolean, default: true}, description: Whether to list the changes of nothing but a node's metadata.}
+        - {name: epoch, in: query, schema: {type: integer, format: int64}, description: Omits the changes of other epochs.}
       responses:
         "200": {$ref: "#/components/responses/EventList"}
         default: {$ref: "#/components/responses/Error"}

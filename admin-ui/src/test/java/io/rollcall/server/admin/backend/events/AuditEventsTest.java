@@ -8,12 +8,12 @@ import io.rollcall.server.access.cert.PresentedCertificate;
 import io.rollcall.server.admin.AccountChange;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.Sender;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventPeriod;
 import io.rollcall.server.admin.view.EventQuery;
-import io.rollcall.server.admin.view.EventView;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -39,7 +39,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -51,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the events that the console reads from the audit log. */
 class AuditEventsTest extends AuditTrailFixture {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
-    private static final EventQuery CHANGES = EventQuery.newest(100).ofKind(EventKind.CHANGE);
+    private static final EventQuery CHANGES = EventQuery.newest(100, EventFilter.ALL.ofKind(EventKind.CHANGE));
 
     private final List<EventPage> shownAtCommit = new ArrayList<>();
     private final Map<String, String> namespaceIds = new HashMap<>();
@@ -108,17 +107,19 @@ class AuditEventsTest extends AuditTrailFixture {
                 System::nanoTime)) {
             Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
             assertThat(shownAtCommit.getFirst().events()).isEmpty();
-            assertThat(find(CHANGES.aboutNode(1)).events()).singleElement().satisfies(event -> {
-                assertThat(event.descriptions())
-                        .containsExactly(
-                                "node 1 registered",
-                                "node 1 was chosen as the bootstrap node for epoch 1",
-                                "node 1 became the leader");
-                assertThat(event.summary())
-                        .isEqualTo(
-                                "Node 1 registered, was chosen as the bootstrap node for epoch 1 and became the leader");
-                assertThat(event.address()).isEqualTo("127.0.0.1:4711");
-            });
+            assertThat(find(CHANGES.with(CHANGES.filter().aboutNode(1))).events())
+                    .singleElement()
+                    .satisfies(event -> {
+                        assertThat(event.details().descriptions())
+                                .containsExactly(
+                                        "node 1 registered",
+                                        "node 1 was chosen as the bootstrap node for epoch 1",
+                                        "node 1 became the leader");
+                        assertThat(event.summary())
+                                .isEqualTo(
+                                        "Node 1 registered, was chosen as the bootstrap node for epoch 1 and became the leader");
+                        assertThat(event.request().address()).isEqualTo("127.0.0.1:4711");
+                    });
             isDiskFull = true;
             assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22))
                     .hasMessageContaining("could not be written to the store");
@@ -126,7 +127,7 @@ class AuditEventsTest extends AuditTrailFixture {
         }
         restart();
         assertThat(find(CHANGES).events())
-                .map(event -> event.descriptions().getFirst())
+                .map(event -> event.details().descriptions().getFirst())
                 .containsExactly("changes were written to the audit log, but were not committed", "node 1 registered");
     }
 
@@ -137,16 +138,20 @@ class AuditEventsTest extends AuditTrailFixture {
         trail.record(refusal("alpha", 2));
         restart();
         createAlpha("second");
-        EventQuery refusals = EventQuery.newest(9).ofKind(EventKind.REFUSAL);
-        assertThat(find(refusals.within(Set.of("alpha")))).isEqualTo(new EventPage(List.of(), false, Optional.empty()));
+        EventQuery refusals = EventQuery.newest(9, EventFilter.ALL.ofKind(EventKind.REFUSAL));
+        assertThat(find(refusals.within(Set.of("alpha"))))
+                .isEqualTo(new EventPage(
+                        List.of(),
+                        Optional.empty(),
+                        new EventPage.Coverage(EventPage.Stop.END, Optional.empty(), Optional.empty())));
 
         clock.advance(Duration.ofMillis(1));
         trail.record(refusal("alpha", 3));
         assertThat(find(refusals.within(Set.of("alpha", "beta"))).events())
-                .map(GatewayEvent::message)
+                .map(event -> event.details().message())
                 .containsExactly("3", "1");
         assertThat(find(refusals.inNamespace("alpha")).events())
-                .map(GatewayEvent::message)
+                .map(event -> event.details().message())
                 .containsExactly("3", "2");
     }
 
@@ -159,16 +164,17 @@ class AuditEventsTest extends AuditTrailFixture {
         createAlpha("second");
         trail.record(refusal("alpha", 2));
 
-        assertThat(find(EventQuery.newest(9).within(Set.of("alpha"))).events())
-                .map(GatewayEvent::message)
+        assertThat(find(EventQuery.newest(9, EventFilter.ALL).within(Set.of("alpha")))
+                        .events())
+                .map(event -> event.details().message())
                 .containsExactly("2");
     }
 
     @Test
     void aStandaloneGateway_labelsNoEventAsLocal() throws Exception {
         trail.record(refusal("alpha", 1));
-        assertThat(find(EventQuery.newest(9)).events())
-                .extracting(GatewayEvent::origin)
+        assertThat(find(EventQuery.newest(9, EventFilter.ALL)).events())
+                .extracting(event -> event.source().origin())
                 .containsOnly(EventOrigin.AUDIT_LOG);
     }
 
@@ -176,13 +182,13 @@ class AuditEventsTest extends AuditTrailFixture {
     void events_keepTheirIdsAndRecordNumbersAcrossARestart() throws Exception {
         trail.enqueue(refusal("alpha", 1));
         trail.record(refusal("alpha", 2));
-        EventQuery query = EventQuery.newest(9).inNamespace("alpha");
+        EventQuery query = EventQuery.newest(9, EventFilter.ALL).inNamespace("alpha");
         List<GatewayEvent> before = find(query).events();
         restart();
         trail.record(refusal("alpha", 3));
         List<GatewayEvent> after = find(query).events();
-        assertThat(after).map(GatewayEvent::message).containsExactly("3", "2", "1");
-        assertThat(after).map(event -> event.line().orElseThrow()).containsExactly(3L, 2L, 1L);
+        assertThat(after).map(event -> event.details().message()).containsExactly("3", "2", "1");
+        assertThat(after).map(event -> event.source().line().orElseThrow()).containsExactly(3L, 2L, 1L);
         assertThat(after.subList(1, 3)).isEqualTo(before);
     }
 
@@ -196,21 +202,22 @@ class AuditEventsTest extends AuditTrailFixture {
     @Test
     void anUntrustedCertificate_hasNoNamespace_andHasARemedy() throws Exception {
         refuseCertificate(HandshakeFailure.Reason.CERTIFICATE_UNTRUSTED);
-        GatewayEvent event = find(EventQuery.newest(1)).events().getFirst();
+        GatewayEvent event =
+                find(EventQuery.newest(1, EventFilter.ALL)).events().getFirst();
         assertThat(event.namespace()).isEmpty();
-        assertThat(event.nodes()).isEmpty();
-        assertThat(event.caller()).isEqualTo("spiffe://x/ns/alpha/node/7");
-        assertThat(event.remedy()).contains("trust bundle");
+        assertThat(event.details().nodes()).isEmpty();
+        assertThat(event.request().caller()).isEqualTo("spiffe://x/ns/alpha/node/7");
+        assertThat(event.failure().remedy()).contains("trust bundle");
     }
 
     @Test
     void anExpiredCertificateFromTheNamespacesCa_isVisibleToTheNamespace_butIsNotInItsChain() throws Exception {
         refuseCertificate(HandshakeFailure.Reason.CERTIFICATE_EXPIRED);
-        assertThat(find(EventQuery.newest(9).within(Set.of("alpha")).aboutNode(7))
+        assertThat(find(EventQuery.newest(9, EventFilter.ALL.aboutNode(7)).within(Set.of("alpha")))
                         .events())
                 .singleElement()
                 .satisfies(event -> {
-                    assertThat(event.remedy()).contains("renew");
+                    assertThat(event.failure().remedy()).contains("renew");
                     assertThat(event.isCallerUnverified()).isTrue();
                 });
         assertThat(log.with("chain", "alpha")).isEmpty();
@@ -221,17 +228,7 @@ class AuditEventsTest extends AuditTrailFixture {
     }
 
     private static EventQuery query(String text, EventPeriod period) {
-        return new EventQuery(
-                Optional.empty(),
-                Optional.empty(),
-                EventKind.ALL,
-                OptionalInt.empty(),
-                "",
-                text,
-                period,
-                Optional.empty(),
-                9,
-                EventView.RECORDS);
+        return EventQuery.newest(9, EventFilter.ALL.withText(text).during(period));
     }
 
     @Test
@@ -241,18 +238,18 @@ class AuditEventsTest extends AuditTrailFixture {
             trail.enqueue(refusal("alpha", i));
             clock.advance(Duration.ofMillis(i % 2 == 0 ? 999 : 1));
         }
-        for (int i = 0; i <= AuditEvents.MAX_SEARCHED; i++) {
+        for (int i = 0; i <= AuditEvents.SCAN_LIMIT; i++) {
             trail.enqueue(refusal("alpha", 100));
         }
         log.flush();
         EventPeriod period = new EventPeriod(Optional.of(start.plusMillis(1_500)), Optional.of(start.plusSeconds(2)));
         for (String text : List.of("", "refused")) {
             EventPage page = find(query(text, period));
-            assertThat(page.events()).map(GatewayEvent::message).containsExactly("5", "4", "3", "2");
-            assertThat(page.hasOlder()).isFalse();
+            assertThat(page.events()).map(event -> event.details().message()).containsExactly("5", "4", "3", "2");
+            assertThat(page.next()).isEmpty();
             assertThat(find(query(text, period).olderThan(page.events().get(1).id()))
                             .events())
-                    .map(GatewayEvent::message)
+                    .map(event -> event.details().message())
                     .containsExactly("3", "2");
         }
     }
@@ -290,8 +287,9 @@ class AuditEventsTest extends AuditTrailFixture {
             Kind type, String reason, EventKind kind, boolean isActivity) throws Exception {
         AuditEvent event = AuditEvent.of(clock.instant(), type).in(ALPHA);
         trail.record(reason == null ? event.accepted() : event.refused(reason));
-        assertThat(find(EventQuery.newest(9).ofKind(kind)).events()).hasSize(1);
-        assertThat(find(EventQuery.newest(9).ofKinds(EventKind.ACTIVITY)).events())
+        assertThat(find(EventQuery.newest(9, EventFilter.ALL.ofKind(kind))).events())
+                .hasSize(1);
+        assertThat(find(EventQuery.newest(9, EventFilter.ALL.ofActivity())).events())
                 .hasSize(isActivity ? 1 : 0);
     }
 
@@ -318,24 +316,59 @@ class AuditEventsTest extends AuditTrailFixture {
         trail.record(AuditEvent.of(clock.instant(), type).in(ALPHA).failed(cause));
 
         assertThat(log.with("outcome", outcome)).hasSize(1);
-        assertThat(find(EventQuery.newest(1)).events().getFirst().summary()).contains(words);
+        assertThat(find(EventQuery.newest(1, EventFilter.ALL))
+                        .events()
+                        .getFirst()
+                        .summary())
+                .contains(words);
     }
 
     @Test
-    void aSearch_isBounded_butAFloodHidesNoOtherNamespaceOrAccountChange() throws Exception {
+    void aSearch_isBounded_andItsCursorLeadsBehindAFlood() throws Exception {
         new ConsoleAudit(log.audit, clock)
                 .recordAction(new Sender("admin", ""), AccountChange.ADD_ACCOUNT.action("needle"));
         trail.record(refusal("beta", 1).with("message", "needle"));
         clock.advance(Duration.ofSeconds(1));
-        for (int i = 0; i <= AuditEvents.MAX_SEARCHED; i++) {
+        for (int i = 0; i <= AuditEvents.SCAN_LIMIT; i++) {
             trail.enqueue(refusal("alpha", i));
-            trail.enqueue(AuditEvent.of(clock.instant(), Kind.SIGN_IN).accepted());
         }
         log.flush();
-        EventPage page = find(search("needle"));
-        assertThat(page.events()).map(GatewayEvent::method).containsExactly("add-account");
-        assertThat(page.since()).as("where the search stopped").hasValue(clock.instant());
+
+        EventPage first = find(search("needle"));
+        EventPage second = find(search("needle").olderThan(first.next().orElseThrow()));
+
+        assertThat(first.events()).isEmpty();
+        assertThat(first.coverage().stop()).isEqualTo(EventPage.Stop.SCAN_LIMIT);
+        assertThat(first.coverage().since().orElseThrow()).isAfterOrEqualTo(clock.instant());
+        assertThat(second.events()).map(GatewayEvent::namespace).containsExactly("", "beta");
+        assertThat(second.next()).isEmpty();
         assertThat(find(search("needle").inNamespace("beta")).events()).hasSize(1);
+    }
+
+    @Test
+    void anUnreadableLog_isNotTakenForAnEmptyOne() throws Exception {
+        trail.record(refusal("alpha", 1));
+        log.sql("ALTER TABLE audit_scope RENAME TO away");
+
+        assertThat(find(search("")).coverage().stop()).isEqualTo(EventPage.Stop.UNREADABLE);
+        log.sql("ALTER TABLE away RENAME TO audit_scope");
+        assertThat(find(search("")).events()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RemoveNode, removed, Node 1 was removed",
+        "RegisterNode, active, Node 1 registered",
+        "LeaseSweep, failed, Node 1 failed (lease expired)"
+    })
+    void aRecordOfAnEarlierRelease_saysOnlyWhatItsMethodTells(String method, String status, String expected)
+            throws Exception {
+        trail.record(AuditEvent.of(clock.instant(), Kind.CHANGE)
+                .in(ALPHA)
+                .with("method", method)
+                .with("changes", List.of(Map.of("node", 1, "status", status))));
+
+        assertThat(find(CHANGES).events()).map(GatewayEvent::summary).containsExactly(expected);
     }
 
     @Test
@@ -344,15 +377,15 @@ class AuditEventsTest extends AuditTrailFixture {
             trail.enqueue(refusal("tenant-" + i % 3, i));
         }
         log.flush();
-        EventQuery query = EventQuery.newest(4);
+        EventQuery query = EventQuery.newest(4, EventFilter.ALL);
         EventPage page = find(query);
         List<GatewayEvent> seen = new ArrayList<>(page.events());
-        while (page.hasOlder()) {
+        while (page.next().isPresent()) {
             page = find(query.olderThan(seen.getLast().id()));
             seen.addAll(page.events());
         }
         assertThat(seen)
-                .map(event -> 24 - Integer.parseInt(event.message()))
+                .map(event -> 24 - Integer.parseInt(event.details().message()))
                 .isEqualTo(IntStream.range(0, 25).boxed().toList());
     }
 
@@ -360,7 +393,12 @@ class AuditEventsTest extends AuditTrailFixture {
     void controlCharacters_reachNeitherTheAuditLogNorTheConsole() throws Exception {
         trail.record(refusal("alpha", 1).with("message", "a\u001B\u007F\u009B\u2028\u202Eé"));
         assertThat(log.all().getFirst().get("message").asString()).isEqualTo("a?????é");
-        assertThat(find(EventQuery.newest(1)).events().getFirst().message()).isEqualTo("a?????é");
+        assertThat(find(EventQuery.newest(1, EventFilter.ALL))
+                        .events()
+                        .getFirst()
+                        .details()
+                        .message())
+                .isEqualTo("a?????é");
     }
 
     @ParameterizedTest
@@ -368,7 +406,11 @@ class AuditEventsTest extends AuditTrailFixture {
     void aCorruptedRecord_isListedAsDamage(String corrupted) throws Exception {
         trail.record(refusal("alpha", 1));
         log.sql("UPDATE audit_record SET text = " + corrupted);
-        assertThat(find(EventQuery.newest(1)).events().getFirst().summary()).contains("modified or corrupted");
+        assertThat(find(EventQuery.newest(1, EventFilter.ALL))
+                        .events()
+                        .getFirst()
+                        .summary())
+                .contains("modified or corrupted");
     }
 
     @Test
@@ -381,7 +423,7 @@ class AuditEventsTest extends AuditTrailFixture {
                 trail.enqueue(refusal("beta", i));
                 trail.record(refusal("alpha", i));
             }
-            EventQuery query = EventQuery.newest(2).within(Set.of("alpha"));
+            EventQuery query = EventQuery.newest(2, EventFilter.ALL).within(Set.of("alpha"));
             assertThat(find(query)).isEqualTo(standalone(quiet.audit).find(query));
             assertThat(find(query).events()).hasSize(2);
             assertThat(find(query.inNamespace("beta"))).isEqualTo(find(query.inNamespace("unknown")));
@@ -395,8 +437,8 @@ class AuditEventsTest extends AuditTrailFixture {
                 .with("caller", "console/admin")
                 .with("from", "10.9.8.7"));
         GatewayEvent event = find(CHANGES).events().getFirst();
-        assertThat(event.address()).isEqualTo("10.9.8.7");
-        assertThat(event.redacted().address()).isEmpty();
+        assertThat(event.request().address()).isEqualTo("10.9.8.7");
+        assertThat(event.redacted().request().address()).isEmpty();
     }
 
     private AuditEvent refusal(String namespace, int number) {

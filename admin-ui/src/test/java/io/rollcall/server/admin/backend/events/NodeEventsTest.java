@@ -2,9 +2,11 @@ package io.rollcall.server.admin.backend.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.Sender;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -95,13 +97,16 @@ class NodeEventsTest extends AuditTrailFixture {
         log.flush();
         ReplicatedEvents none = new ReplicatedEvents(log.audit, Optional::empty, _ -> {}, clock);
         return new AuditEvents(log.audit, none, _ -> Optional.empty(), NO_NAMES)
-                .find(EventQuery.newest(9).aboutNode(node)).events().stream()
+                .find(EventQuery.newest(9, EventFilter.ALL.aboutNode(node))).events().stream()
                         .map(GatewayEvent::summary)
                         .toList();
     }
 
     private List<String> replicated(int node) {
-        return replicated.find(EventQuery.newest(9).aboutNode(node), NO_NAMES).stream()
+        EventQuery query = EventQuery.newest(9, EventFilter.ALL.aboutNode(node));
+        return Streams.stream(replicated.candidates(query))
+                .map(event -> event.describe(NO_NAMES))
+                .filter(query::matches)
                 .map(GatewayEvent::summary)
                 .toList();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.rollcall.net.HostPort;
+import io.rollcall.server.admin.view.EventFilter;
 import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventOrigin;
 import io.rollcall.server.admin.view.EventPage;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class ReplicatedEventsTest extends AuditTrailFixture {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
-    private static final EventQuery CHANGES = EventQuery.newest(10_000).ofKind(EventKind.CHANGE);
+    private static final EventQuery CHANGES = EventQuery.newest(10_000, EventFilter.ALL.ofKind(EventKind.CHANGE));
 
     private final SynchronousNamespace owner = new SynchronousNamespace();
     private ClusterStatus status = ownedBy("");
@@ -76,10 +77,10 @@ class ReplicatedEventsTest extends AuditTrailFixture {
                         "Node 1 failed (lease expired)",
                         "The cluster was left without a leader",
                         "Node 1 was dropped from the node list");
-        EventQuery query = EventQuery.newest(2).ofKind(EventKind.CHANGE);
+        EventQuery query = EventQuery.newest(2, EventFilter.ALL.ofKind(EventKind.CHANGE));
         EventPage page = events.find(query);
         List<GatewayEvent> paged = new ArrayList<>(page.events());
-        while (page.hasOlder()) {
+        while (page.next().isPresent()) {
             page = events.find(query.olderThan(paged.getLast().id()));
             paged.addAll(page.events());
         }
@@ -163,14 +164,50 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     }
 
     @Test
+    void anEntryOfAnEarlierRelease_statesNeitherACauseNorATime() {
+        owner.register(1, 11);
+        owner.expire(1);
+        List<LogEntry> stored =
+                owner.history().stream().map(change -> new LogEntry(change, 1)).toList();
+
+        replicated.begin(ALPHA, owner.state(), stored);
+
+        List<GatewayEvent> listed = events.find(CHANGES).events().reversed();
+        assertThat(listed)
+                .map(GatewayEvent::summary)
+                .containsExactly(
+                        "Node 1 was listed as active",
+                        "The cluster existed in epoch 1",
+                        "Node 1 was the leader",
+                        "Node 1 was listed as failed",
+                        "The cluster had no leader");
+        assertThat(listed).noneMatch(event -> event.source().isTimeKnown());
+    }
+
+    @Test
+    void theList_saysWhereTheSharedHistoryBegins_onlyIfItHasLostEntries() {
+        owner.register(1, 11);
+        replicated.begin(ALPHA, owner.state(), history());
+        replicated.begin(BETA, owner.state(), history().subList(1, 3));
+
+        assertThat(events.find(CHANGES.inNamespace("alpha")).coverage().sharedSince())
+                .isEmpty();
+        assertThat(events.find(CHANGES).coverage().sharedSince())
+                .hasValue(history().get(1).time());
+        assertThat(events.find(CHANGES.within(Set.of("alpha"))).coverage().sharedSince())
+                .as("I1")
+                .isEmpty();
+    }
+
+    @Test
     void aChangeThatWasLoggedButLostInACrash_doesNotHideTheNextOwnersChange() throws IOException {
         SynchronousNamespace next = new SynchronousNamespace();
         owner.register(1, 11);
         logChange(0);
         next.register(2, 22);
-        replicated.begin(
-                ALPHA, next.state(), List.of(new LogEntry(next.history().getFirst(), 1)));
-        assertThat(events.find(CHANGES.aboutNode(2)).events()).hasSize(1);
+        replicated.begin(ALPHA, next.state(), next.entries().subList(0, 1));
+        assertThat(events.find(CHANGES.with(CHANGES.filter().aboutNode(2))).events())
+                .hasSize(1);
     }
 
     @Test
@@ -191,8 +228,9 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         owner.register(2, 22);
         replicated.committed(ALPHA, owner.state(), history().subList(3, 4));
 
-        assertThat(events.find(EventQuery.newest(10).inNamespace("alpha")).events())
-                .extracting(GatewayEvent::origin, GatewayEvent::summary)
+        assertThat(events.find(EventQuery.newest(10, EventFilter.ALL).inNamespace("alpha"))
+                        .events())
+                .extracting(event -> event.source().origin(), GatewayEvent::summary)
                 .containsExactlyInAnyOrder(
                         tuple(EventOrigin.LOCAL, "This gateway became the owner of the namespace"),
                         tuple(EventOrigin.AUDIT_LOG, "Node 1 registered"),
@@ -209,7 +247,8 @@ class ReplicatedEventsTest extends AuditTrailFixture {
             status = ownedBy(id);
             replicated.checkOwners();
         }
-        assertThat(events.find(EventQuery.newest(10).inNamespace("alpha")).events())
+        assertThat(events.find(EventQuery.newest(10, EventFilter.ALL).inNamespace("alpha"))
+                        .events())
                 .extracting(GatewayEvent::summary)
                 .containsExactly(
                         "Gateway other:8090 took over the namespace from this gateway",
@@ -265,13 +304,13 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     }
 
     private List<LogEntry> history() {
-        return owner.history().stream().map(change -> new LogEntry(change, 1)).toList();
+        return List.copyOf(owner.entries());
     }
 
     private void logChange(int index) throws IOException {
         trail.record(AuditEvent.of(clock.instant(), AuditEvent.Kind.CHANGE)
                 .in(ALPHA)
-                .with("method", "RegisterNode")
+                .with("method", history().get(index).cause().method())
                 .with("changes", List.of(ChangeFields.of(history().get(index)))));
     }
 }

@@ -65,8 +65,8 @@ class LastHourTest {
 
         assertThat(hour.of(ALPHA).orElseThrow().joined()).isEqualTo(Samples.of(2, 0));
         assertThat(hour.of(ALPHA).orElseThrow().left()).isEqualTo(Samples.of(2, 0));
-        assertThat(hour.of(ALPHA).orElseThrow().ready()).isEqualTo(Samples.of(2, 2));
-        assertThat(hour.of(ALPHA).orElseThrow().failed()).isEqualTo(Samples.of(1, 0));
+        assertThat(hour.of(ALPHA).orElseThrow().counts().ready()).isEqualTo(Samples.of(2, 2));
+        assertThat(hour.of(ALPHA).orElseThrow().counts().failed()).isEqualTo(Samples.of(1, 0));
     }
 
     /** Returns the namespace's changes since the previous call to this method. */

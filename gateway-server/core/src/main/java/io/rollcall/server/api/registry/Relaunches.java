@@ -55,7 +55,10 @@ public final class Relaunches {
                 .flatMap(session -> state.live(session).stream())
                 .filter(node -> node.role().isMember()
                         || node.session().equals(state.bootstrap().bootstrapNode()))
-                .map(node -> new LeaseVerdict(node.session(), LeaseVerdict.Kind.SUSPECT))
+                .map(node -> new LeaseVerdict(
+                        node.session(),
+                        LeaseVerdict.Kind.SUSPECT,
+                        leases.lastSeen(namespace.name(), node, clock.instant())))
                 .toList();
         return verdicts.isEmpty()
                 ? CompletableFuture.completedFuture(null)

@@ -238,6 +238,9 @@ public final class Leases implements RegistryListener {
      * the node's status: an active node is assumed to have just sent a heartbeat.
      */
     public Instant lastSeen(NamespaceName namespace, Node node, Instant now) {
+        if (node.silence() != null) {
+            return node.silence().lastSeen();
+        }
         Instant renewal = renewedAt(namespace, node, now);
         // A renewal of a silent node's lease comes from a restart or a failover, and is no heartbeat.
         return node.status() == NodeStatus.ACTIVE ? renewal : Comparators.min(renewal, node.statusSince());

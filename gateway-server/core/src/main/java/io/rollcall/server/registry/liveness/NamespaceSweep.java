@@ -11,6 +11,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -283,12 +284,16 @@ final class NamespaceSweep {
         }
         List<Finding> batch = findings.subList(0, Math.min(MAX_BATCH_SIZE, findings.size()));
         List<Finding> rest = findings.subList(batch.size(), findings.size());
+        Instant now = clock.instant();
         List<LeaseVerdict> verdicts = batch.stream()
                 .filter(Finding::isStillValid)
-                .map(Finding::verdict)
+                .map(finding -> new LeaseVerdict(
+                        finding.verdict().session(),
+                        finding.verdict().kind(),
+                        now.minusNanos(finding.lease().heartbeatAge(leases.now()))))
                 .toList();
         CompletableFuture<Integer> committed = namespace
-                .submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))
+                .submit(new ApplyLeaseVerdicts(verdicts, now))
                 .whenComplete((_, failure) -> release(failure == null ? batch : findings));
         return rest.isEmpty() ? committed : committed.thenCompose(_ -> commitInBatches(rest));
     }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code display_name}: the readable name of an OIDC user, who may have chosen it.
  *   <li>{@code action_id}: the ID that an action's record shares with the record of its outcome.
  *   <li>{@code cause} and {@code message}: why a permitted request has failed. The cause is a {@link FailureCause}.
+ *   <li>{@code change_cause}: why a {@code change} was made, such as {@code eviction} or {@code metadata_update}.
  *   <li>{@code node}: the node that a {@code console-action} concerns.
  *   <li>{@code request.explanation} and {@code failure}: in a {@code change}, the node's own text on why it is not
  *       ready or has failed. Each has up to 200 characters, which the gateway does not verify.
@@ -58,6 +59,7 @@ public final class AuditEvent {
     private String chain = Chain.GATEWAY;
     private @Nullable NamespaceName visibleTo;
     private String namespaceId = "";
+    private boolean isUpdate;
 
     private AuditEvent(Instant time, Kind kind) {
         this.time = time.truncatedTo(ChronoUnit.MILLIS);
@@ -160,6 +162,8 @@ public final class AuditEvent {
      */
     public enum Category {
         CHANGE,
+        /** Changes of nothing but a node's metadata. A list that hides them does not have to read them. */
+        UPDATE,
         ENROLLMENT,
         ACCESS,
         REFUSAL,
@@ -217,6 +221,12 @@ public final class AuditEvent {
     /** Lets a namespace's users see the event, without changing the hash chain in which the event is stored. */
     AuditEvent showTo(@Nullable NamespaceName namespace) {
         visibleTo = namespace;
+        return this;
+    }
+
+    /** Lists a change under {@link Category#UPDATE}. */
+    AuditEvent asUpdate() {
+        isUpdate = true;
         return this;
     }
 
@@ -289,7 +299,8 @@ public final class AuditEvent {
     Optional<Category> category() {
         return Optional.ofNullable(
                 switch (kind) {
-                    case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
+                    case CHANGE -> isUpdate ? Category.UPDATE : Category.CHANGE;
+                    case NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
                     case CONNECTION, TOKEN -> isPermitted() ? Category.ACCESS : Category.REFUSAL;
                     // A gateway restart logs these two events for every namespace. They are classified as ACCESS
                     // because the Events page hides that category by default, which keeps them from burying other

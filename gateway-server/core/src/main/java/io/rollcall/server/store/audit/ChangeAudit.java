@@ -13,10 +13,13 @@ import io.rollcall.server.store.audit.AuditTables.Position;
 import io.rollcall.server.store.sqlite.Database.Work;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -147,16 +150,23 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     private void addEvents(CommandOutcome outcome, List<AuditEvent> events) {
         List<LogEntry> entries = outcome.entries();
         if (entries.isEmpty()) {
-            events.add(event(Kind.NAMESPACE_ERASED, outcome));
+            events.add(event(clock.instant(), Kind.NAMESPACE_ERASED, outcome));
         }
         for (List<LogEntry> part : Lists.partition(entries, MAX_CHANGES_PER_RECORD)) {
-            events.add(event(Kind.CHANGE, outcome)
-                    .with("changes", part.stream().map(ChangeFields::of).toList()));
+            // Use the entry's time, which the other gateways of a gateway cluster show too.
+            LogEntry first = part.getFirst();
+            AuditEvent event = event(Objects.requireNonNullElseGet(first.time(), clock::instant), Kind.CHANGE, outcome)
+                    .with("change_cause", first.cause().name().toLowerCase(Locale.ROOT))
+                    .with("changes", part.stream().map(ChangeFields::of).toList());
+            boolean isUpdate = entries.size() == 1
+                    && first.isUpdate()
+                    && CaRequestAudit.hashOfNewRequest(outcome).isEmpty();
+            events.add(isUpdate ? event.asUpdate() : event);
         }
     }
 
-    private AuditEvent event(Kind kind, CommandOutcome outcome) {
-        AuditEvent event = AuditEvent.of(clock.instant(), kind)
+    private static AuditEvent event(Instant time, Kind kind, CommandOutcome outcome) {
+        AuditEvent event = AuditEvent.of(time, kind)
                 .in(outcome.namespace())
                 .by(outcome.identity())
                 .with("method", outcome.name());
@@ -201,7 +211,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     @Override
     public void recordRefusal(CommandOutcome outcome) {
         if (limiter.tryAcquire(Kind.REFUSAL, outcome.namespace(), "REQUEST_REJECTED", REFUSAL_BUDGET)) {
-            trail.enqueue(event(Kind.REFUSAL, outcome));
+            trail.enqueue(event(clock.instant(), Kind.REFUSAL, outcome));
         }
     }
 

@@ -94,7 +94,7 @@ public record ManagedNamespaces(
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
         Issuance issued = new Issuance(by.name(), now, first, now, null, null, by.displayName());
-        return new NamespaceRecord(ref.name(), ref.id(), 0, null, Source.API, settings, issued, null, null);
+        return new NamespaceRecord(ref.name(), ref.id(), 0, null, Source.API, settings, issued, null, null, null);
     }
 
     /** @throws ChangeRefusedException if the master key is missing or wrong */

@@ -4,8 +4,11 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.Iterables;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.ChangeCause;
+import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.Draft;
 import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.store.audit.Audit;
@@ -226,11 +229,25 @@ final class IdleCollector {
         }
     }
 
+    /**
+     * A command that changes nothing. Its reply shows that all earlier commands have been applied, and that this gateway
+     * still owns the namespace.
+     */
+    private record Barrier() implements Command<NamespaceState> {
+        @Override
+        public ChangeCause cause() {
+            return ChangeCause.UNKNOWN;
+        }
+
+        @Override
+        public NamespaceState decide(Draft draft) {
+            return draft.state();
+        }
+    }
+
     private void awaitChangesInProgress(NamespaceRegistry nodes)
             throws ExecutionException, TimeoutException, InterruptedException {
-        // Submit a command that changes nothing. Its reply shows that all earlier commands have been applied, and that
-        // this gateway still owns the namespace.
-        nodes.submit(Draft::state).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        nodes.submit(new Barrier()).get(WAIT_SECONDS, TimeUnit.SECONDS);
         if (!registry.freshness().catchUp().get(WAIT_SECONDS, TimeUnit.SECONDS)) {
             throw new TimeoutException("this gateway may have missed an enrollment or a renewal");
         }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +34,20 @@ public record Incident(
         worst = worst != null && worst.extent() > cause.extent() ? worst : null;
     }
 
-    /** Returns an observation of a cluster that is down or degraded, as an ongoing incident that starts now. */
-    static Incident observed(ClusterHealth cluster, List<Issue> issues, Instant now, @Nullable String muteReason) {
+    /**
+     * Returns an observation of a cluster that is down or degraded, as an ongoing incident that starts now.
+     *
+     * @param previous the incident before this one, if there is one
+     */
+    static Incident observed(
+            ClusterHealth cluster,
+            List<Issue> issues,
+            Optional<Incident> previous,
+            Instant now,
+            @Nullable String muteReason) {
         Cause worst = issues.stream()
+                .filter(issue ->
+                        previous.filter(it -> it.accountsFor(issue, now)).isEmpty())
                 .max(Comparator.comparingInt(issue -> issue.affected().size()))
                 .map(issue -> Cause.of(cluster, issue))
                 .orElse(null);
@@ -159,6 +171,12 @@ public record Incident(
 
     boolean isOngoing() {
         return end == null;
+    }
+
+    /** Returns whether an issue is left over from this incident, and has not grown since. */
+    private boolean accountsFor(Issue issue, Instant now) {
+        return issue.since().isBefore(Objects.requireNonNullElse(end, now))
+                && issue.affected().size() <= worstOrFirst().extent();
     }
 
     /** Returns a copy that has ended. The end is never before the start, even if the wall clock was set back. */

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.incident;
 
 import com.google.common.collect.Iterables;
 import io.rollcall.server.access.limits.GatewayBudget;
+import io.rollcall.server.registry.health.Health;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.history.HistoryLog;
 import io.rollcall.server.tenant.history.HistoryLogs;
@@ -109,6 +110,13 @@ public record IncidentLog(
 
     Optional<Incident> ongoing() {
         return last().filter(Incident::isOngoing);
+    }
+
+    /** Returns the incident that precedes the one to which an observation of this health belongs. */
+    Optional<Incident> before(Health health) {
+        return ongoing().filter(ongoing -> ongoing.health() == health).isPresent()
+                ? withoutLast().last()
+                : last();
     }
 
     private Optional<Incident> last() {

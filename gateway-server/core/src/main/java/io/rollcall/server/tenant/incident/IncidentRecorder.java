@@ -175,7 +175,8 @@ public final class IncidentRecorder implements RegistryListener, AutoCloseable {
             String muteReason = mutes.active(name).map(Mute::reason).orElse(null);
             entry.latest = seen.since().isEmpty()
                     ? entry.latest.recovered(now)
-                    : entry.latest.failing(Incident.observed(seen, issues.get(), now, muteReason));
+                    : entry.latest.failing(
+                            Incident.observed(seen, issues.get(), entry.latest.before(seen.health()), now, muteReason));
             entry.lastSeen = seen;
         }
         // Keep observing a cluster that has an ongoing incident. Its health can change without a commit, for example

@@ -48,7 +48,20 @@ public final class ObservedTime {
      *
      * @param until the end of the gap, or null if it still lasts
      */
-    public record Gap(Instant from, @Nullable Instant until) {}
+    public record Gap(Instant from, @Nullable Instant until) {
+        /**
+         * Returns the part of this gap that follows a time. A gateway creates the namespaces of its configuration file
+         * just before it begins to record, so a short rest of a gap is omitted.
+         */
+        public Optional<Gap> after(Instant time) {
+            if (!time.isAfter(from)) {
+                return Optional.of(this);
+            }
+            return until == null || time.plus(INTERVAL).isBefore(until)
+                    ? Optional.of(new Gap(time, until))
+                    : Optional.empty();
+        }
+    }
 
     /** @throws IOException if the store cannot be read */
     public ObservedTime(RecordStore store) throws IOException {

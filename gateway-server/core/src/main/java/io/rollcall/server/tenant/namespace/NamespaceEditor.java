@@ -30,6 +30,7 @@ import io.rollcall.server.tenant.namespace.record.Namespaces;
 import io.rollcall.server.tenant.namespace.record.StoredTrust;
 import io.rollcall.server.tenant.team.Teams;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -461,9 +462,11 @@ public final class NamespaceEditor {
         long first = previous == null ? 0 : previous.firstRevision();
         String team = previous == null ? null : previous.team();
         NamespaceSettings applied = previous == null || source != Source.API ? null : previous.applied();
+        Instant createdAt = previous == null ? managed.clock().instant() : previous.createdAt();
         return new Draft(
                 previous,
-                new NamespaceRecord(trust.name().value(), id, first, team, source, settings, null, stored, applied),
+                new NamespaceRecord(
+                        trust.name().value(), id, first, team, source, settings, null, stored, applied, createdAt),
                 chunks);
     }
 

@@ -93,7 +93,8 @@ class StoredFormatTest {
                     NODE.role(),
                     NODE.timing(),
                     null,
-                    Succession.valueOf(part));
+                    Succession.valueOf(part),
+                    null);
             assertRoundTrip(
                     Row.NODE,
                     node,

@@ -10,6 +10,7 @@ import io.rollcall.server.registry.health.ClusterHealth;
 import io.rollcall.server.tenant.namespace.record.ManagedNamespace.Ref;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -90,9 +91,33 @@ class IncidentLogTest {
                 new Issue(Severity.PROBLEM, "a", "disk full", now.minusSeconds(50), "", "", "", List.of(1), ""),
                 new Issue(Severity.PROBLEM, "b", "100 died", now.minusSeconds(9), "", "", "", many, ""));
 
-        assertThat(Incident.observed(new ClusterHealth(NamespaceState.empty(now), true, now), issues, now, null)
+        assertThat(Incident.observed(
+                                new ClusterHealth(NamespaceState.empty(now), true, now),
+                                issues,
+                                Optional.empty(),
+                                now,
+                                null)
                         .summary())
                 .isEqualTo("disk full; at the worst point, 100 died");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, disk full", "101, 'disk full; at the worst point, 101 died'"})
+    void anIssueThatIsLeftOverFromThePreviousIncident_isTheWorstPointOnlyIfItHasGrown(int dead, String expected) {
+        Instant now = Instant.ofEpochSecond(100_000);
+        Instant earlier = now.minusSeconds(600);
+        Incident.Cause died = new Incident.Cause("b", "100 died", 100, null, 100);
+        IncidentLog before = new IncidentLog(
+                log.namespace(), List.of(new Incident(true, earlier, earlier.plusSeconds(90), died, null, null)), null);
+        List<Integer> many = IntStream.range(2, 2 + dead).boxed().toList();
+        List<Issue> issues = List.of(
+                new Issue(Severity.PROBLEM, "b", dead + " died", earlier, "", "", "", many, ""),
+                new Issue(Severity.PROBLEM, "a", "disk full", now, "", "", "", List.of(1), ""));
+        ClusterHealth health = new ClusterHealth(NamespaceState.empty(now), true, now);
+
+        assertThat(Incident.observed(health, issues, before.before(health.health()), now, null)
+                        .summary())
+                .isEqualTo(expected);
     }
 
     @Test

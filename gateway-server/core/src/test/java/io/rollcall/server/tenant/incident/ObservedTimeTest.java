@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import io.rollcall.server.tenant.namespace.TestNamespaces;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,15 @@ class ObservedTimeTest {
                                                 : gap.until().getEpochSecond()))
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(expected == null ? "" : expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 10", "50, 50", "99,", "200,"})
+    void aNamespace_hasOnlyThePartOfAGapThatFollowsItsCreation(long created, @Nullable Long start) {
+        assertThat(new ObservedTime.Gap(at(10), at(100))
+                        .after(at(created))
+                        .map(gap -> gap.from().getEpochSecond()))
+                .isEqualTo(Optional.ofNullable(start));
     }
 
     @Test

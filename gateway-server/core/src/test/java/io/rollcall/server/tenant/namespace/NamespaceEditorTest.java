@@ -608,7 +608,7 @@ class NamespaceEditorTest {
         Instant now = clock.instant();
         Issuance issued = new Issuance("ana", now, List.of(Authority.of(1, "", "", "", now)), now, null, null, null);
         NamespaceRecord beta = new NamespaceRecord(
-                "beta", "id", 0, null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null, null);
+                "beta", "id", 0, null, NamespaceRecord.Source.API, NamespaceSettings.NONE, issued, null, null, null);
         gateway.records.put(null, beta, Map.of(), List.of());
         exhaust(gateway);
         KubernetesRule rule =

@@ -216,7 +216,7 @@ class TeamsTest {
         StoredTrust trust =
                 new StoredTrust(Map.of(), Map.of(ExternalTrust.CRL, new StoredTrust.Content(crl, List.of())));
         NamespaceRecord record =
-                new NamespaceRecord(name, "id", 0, null, source, NamespaceSettings.NONE, null, trust, null);
+                new NamespaceRecord(name, "id", 0, null, source, NamespaceSettings.NONE, null, trust, null, null);
         gateway.teams().putNamespace(gateway.namespaces().find(name).orElse(null), record, Map.of(), conditions);
     }
 

@@ -11,10 +11,12 @@ import io.rollcall.server.store.RecordSet;
 import io.rollcall.server.store.records.AddedField;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param external the CAs, CRL and token signing keys of a namespace with its own CA and token issuer, or null for a
  *     managed namespace
  * @param applied the settings that the last {@code rollcall namespace apply} named, or null if there are none
+ * @param createdAt when a namespace with its own CA was created, or null if it is managed or an earlier release created it
  */
 public record NamespaceRecord(
         String name,
@@ -44,7 +47,8 @@ public record NamespaceRecord(
         NamespaceSettings settings,
         @Nullable Issuance issued,
         @Nullable StoredTrust external,
-        @AddedField @Nullable NamespaceSettings applied) {
+        @AddedField @Nullable NamespaceSettings applied,
+        @AddedField @Nullable Instant createdAt) {
     /** Where the namespace is defined. A namespace from the configuration file cannot be changed through the API. */
     public enum Source {
         API,
@@ -66,6 +70,11 @@ public record NamespaceRecord(
 
     public boolean isServed() {
         return source != Source.RETIRED;
+    }
+
+    /** Returns when the namespace was created, or empty if that was not recorded. */
+    public Optional<Instant> creation() {
+        return Optional.ofNullable(issued == null ? createdAt : issued.createdAt());
     }
 
     public boolean isThrowaway() {
@@ -96,28 +105,40 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord with(NamespaceSettings changed) {
-        return new NamespaceRecord(name, id, firstRevision, team, source, changed, issued, external, applied);
+        return new NamespaceRecord(
+                name, id, firstRevision, team, source, changed, issued, external, applied, createdAt);
     }
 
     public NamespaceRecord with(ManagedNamespace changed) {
         return new NamespaceRecord(
-                name, id, firstRevision, team, source, changed.settings(), changed.issuance(), external, applied);
+                name,
+                id,
+                firstRevision,
+                team,
+                source,
+                changed.settings(),
+                changed.issuance(),
+                external,
+                applied,
+                createdAt);
     }
 
     public NamespaceRecord with(StoredTrust changed) {
-        return new NamespaceRecord(name, id, firstRevision, team, source, settings, issued, changed, applied);
+        return new NamespaceRecord(
+                name, id, firstRevision, team, source, settings, issued, changed, applied, createdAt);
     }
 
     public NamespaceRecord withApplied(@Nullable NamespaceSettings named) {
-        return new NamespaceRecord(name, id, firstRevision, team, source, settings, issued, external, named);
+        return new NamespaceRecord(name, id, firstRevision, team, source, settings, issued, external, named, createdAt);
     }
 
     NamespaceRecord startingAt(long revision) {
-        return new NamespaceRecord(name, id, revision, team, source, settings, issued, external, applied);
+        return new NamespaceRecord(name, id, revision, team, source, settings, issued, external, applied, createdAt);
     }
 
     public NamespaceRecord withTeam(@Nullable String owner) {
-        return new NamespaceRecord(name, id, firstRevision, owner, source, settings, issued, external, applied);
+        return new NamespaceRecord(
+                name, id, firstRevision, owner, source, settings, issued, external, applied, createdAt);
     }
 
     /**
@@ -143,7 +164,8 @@ public record NamespaceRecord(
     }
 
     public NamespaceRecord retired() {
-        return new NamespaceRecord(name, id, firstRevision, team, Source.RETIRED, settings, issued, external, null);
+        return new NamespaceRecord(
+                name, id, firstRevision, team, Source.RETIRED, settings, issued, external, null, createdAt);
     }
 
     /**
