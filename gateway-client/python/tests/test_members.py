@@ -124,7 +124,7 @@ class MemberTest(GatewayCase):
         holder.wait_for_start()
         waiting = self.join(1)
         self.assert_waits_for(waiting, "node 0")
-        with mock.patch.object(waiting._loop, "_send_registration", side_effect=GatewayError("busy", "UNAVAILABLE")):
+        with mock.patch.object(waiting._loop.registrar, "send", side_effect=GatewayError("busy", "UNAVAILABLE")):
             holder.close()
             eventually(lambda: waiting.state is SessionState.REJOINING, "the next epoch")
             waiting.close()

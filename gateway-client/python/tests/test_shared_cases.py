@@ -309,8 +309,8 @@ class SharedCasesTest(unittest.TestCase):
             session = _register_without_thread(client)
             gateway.refuse(code, requested)
             loop = session._loop
-            with mock.patch.object(loop, "_schedule") as wait, mock.patch.object(loop, "_call_timeout") as limit:
-                limit.return_value = TIMEOUT
+            limit = mock.patch.object(loop, "_call_timeout", return_value=TIMEOUT)
+            with mock.patch.object(loop._schedule, "step_in") as wait, limit:
                 loop._step()
         else:
             gateway.refuse(code, requested)
@@ -328,7 +328,7 @@ class SharedCasesTest(unittest.TestCase):
         session = _register_without_thread(self.client(gateway.target))
         session._loop._step()
         gateway.state = {"heartbeat_interval_ms": int(lease) * 100, "node_timeout_ms": int(lease) * 1000}
-        with mock.patch.object(session._loop, "_schedule") as wait:
+        with mock.patch.object(session._loop._schedule, "step_in") as wait:
             session._loop._step()
         self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
         self.assertEqual(float(lease), session.registration.node_timeout)
@@ -360,8 +360,8 @@ class SharedCasesTest(unittest.TestCase):
         gateway = self.gateway()
         session = _register_without_thread(self.client(gateway.target))
         loop = session._loop
-        self.assertLessEqual(loop._next_step_at, time.monotonic())
-        with mock.patch.object(loop, "_schedule") as wait:
+        self.assertLessEqual(loop._schedule._next_step_at, time.monotonic())
+        with mock.patch.object(loop._schedule, "step_in") as wait:
             loop._step()
             self.assertGreater(wait.call_args.args[0], 0)
             session.update(metadata={"zone": "b"})

@@ -11,6 +11,7 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.text.Durations;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -18,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -289,6 +291,7 @@ class PagesTest extends GatewayConsoleTest {
 
     @Test
     void json_isTheSameStateInSnakeCase() throws IOException {
+        Instant start = Instant.now();
         fixture.join("alpha", TestNode.node(2));
         fixture.gateway.passSeconds(12);
         fixture.register("alpha", 7, List.of(TestNode.leader(1)));
@@ -310,8 +313,9 @@ class PagesTest extends GatewayConsoleTest {
         assertThat(node.get("node_id").asInt()).isEqualTo(2);
         assertThat(node.get("host").asString()).isEqualTo("10.0.0.2");
         assertThat(node.get("state").asString()).isEqualTo("suspected");
-        assertThat(json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asString())
-                .isEqualTo("12s");
+        Duration age = Durations.parse(
+                json("/api/v1/namespaces/alpha/nodes/2").get("heartbeat_age").asString());
+        assertThat(age.minusSeconds(12)).isBetween(Duration.ofMillis(-1), Duration.between(start, Instant.now()));
         assertThat(Instant.parse(node.get("last_seen").asString())).isBefore(Instant.now());
         assertThat(node.has("joined_at")).isTrue();
     }

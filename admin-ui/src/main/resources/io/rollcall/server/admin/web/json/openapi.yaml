@@ -1519,6 +1519,9 @@ components:
           - audit_log
           - local
           - replicated
+        change_cause:
+          type: string
+          description: "Why the registry has changed, such as eviction or metadata_update. The value is unknown if an earlier release made the change at another gateway. The change then happened before the event's time."
         repeats:
           $ref: "#/components/schemas/Repeats"
           description: "Set only with fold, if the event stands for several."
@@ -1536,8 +1539,15 @@ components:
           - "null"
           format: date-time
           description: The time back to which events were searched.
+        shared_since:
+          type: string
+          format: date-time
+          description: Set if changes that other gateways made before this time are missing.
         has_older:
           type: boolean
+        next:
+          type: string
+          description: "Set if there is more to search, even if no events were found yet. Pass it as before."
         audit_head:
           type:
           - string
@@ -3146,6 +3156,9 @@ components:
           type: string
           format: date-time
           description: The time of the first.
+        is_cut_off:
+          type: boolean
+          description: Set if the next page may have further repeats.
     Revocation:
       type: object
       required:

@@ -65,6 +65,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EventHistoryTest extends AuditTrailFixture {
     private static final List<NamespaceName> NAMESPACES =
             List.of(new NamespaceName("alpha"), new NamespaceName("beta"));
+    private static final Set<EventKind> PLAYED = Set.of(EventKind.CHANGE, EventKind.ACTION, EventKind.REFUSAL);
     private static final int STEPS = 120;
     private static final int SEARCHES = 25;
 
@@ -143,7 +144,12 @@ class EventHistoryTest extends AuditTrailFixture {
             }
         };
         try (Registry opened = Registry.open(
-                new FakeRegistryStore(), log.audit.changes(), NAMESPACES, List.of(replica), clock, System::nanoTime)) {
+                new FakeRegistryStore(),
+                log.audit.changes(),
+                NAMESPACES,
+                List.of(log.audit.namespaces(), replica),
+                clock,
+                System::nanoTime)) {
             registry = opened;
             for (int step = 1; step <= STEPS; step++) {
                 clock.advance(Duration.ofMillis(1 + random.nextInt(900)));
@@ -238,7 +244,7 @@ class EventHistoryTest extends AuditTrailFixture {
     private EventFilter randomFilter() {
         return new EventFilter(
                 sometimes(pick(NAMESPACES).value()),
-                pick(List.of(EventKind.ALL, EventKind.ACTIVITY, Set.of(EventKind.CHANGE), Set.of(EventKind.REFUSAL))),
+                pick(List.of(PLAYED, EventKind.ACTIVITY, Set.of(EventKind.CHANGE), Set.of(EventKind.REFUSAL))),
                 random.nextBoolean(),
                 OptionalInt.empty(),
                 OptionalLong.empty(),

@@ -177,7 +177,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
                 .map(GatewayEvent::summary)
                 .containsExactly(
                         "Node 1 was listed as active",
-                        "The cluster existed in epoch 1",
+                        "The cluster had yet to form in epoch 1",
                         "Node 1 was the leader",
                         "Node 1 was listed as failed",
                         "The cluster had no leader");
