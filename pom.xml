@@ -47,7 +47,8 @@
     <ratis.version>3.3.0</ratis.version>
     <logback.version>1.6.10</logback.version>
     <pekko.version>2.1.0</pekko.version>
-    <playwright.version>1.66.1</playwright.version>
+    <!-- Playwright 1.66.1 makes every tab look visible despite noDefaults, so NginxIT cannot test hidden tabs with it. -->
+    <playwright.version>1.65.2</playwright.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 

@@ -84,6 +84,17 @@
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-cli</artifactId>
       <scope>provided</scope>
+      <exclusions>
+        <!-- The assembly resolves this scope separately, so the gateway's exclusions do not apply to it. -->
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>listenablefuture</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.j2objc</groupId>
+          <artifactId>j2objc-annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

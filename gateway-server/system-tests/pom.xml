@@ -230,6 +230,7 @@
                     <artifactItem>
                       <groupId>org.keycloak</groupId>
                       <artifactId>keycloak-quarkus-dist</artifactId>
+                      <!-- Keycloak 26.8.4 was published without this archive. -->
                       <version>26.7.3</version>
                       <type>tar.gz</type>
                       <outputDirectory>${project.build.directory}/keycloak</outputDirectory>

@@ -93,10 +93,8 @@
                 <button class="button copy" type="button" data-copy="${node.details().address()}">Copy</button></dd>
             !{String source = node.details().sourceAddress();}
             !{Content origin = source == null ? @`<span class="muted">unknown</span>` : @`<code>${source}</code>`;}
-            <dt>Source address</dt><dd data-testid="source">
-                ${origin}@if(model.changedSource().isPresent())<span class="muted">, now connected from</span>
-                <code>${model.changedSource().get()}</code>@endif
-            </dd>
+            <dt>Source address</dt><dd data-testid="source">${origin}@if(model.changedSource().isPresent())<span
+                class="muted">, now connected from</span> <code>${model.changedSource().get()}</code>@endif</dd>
             !{var joinedAt = node.entry().joinedAt();}
             <dt>Registered</dt><dd><time datetime="${joinedAt.toString()}">${Formats.timestamp(joinedAt)}</time>,
                 <span class="nowrap">${Durations.ago(joinedAt, model.now())}</span></dd>
@@ -106,8 +104,8 @@
             @if(node.details().run() != null)<dt>Run</dt><dd><code>${node.details().run()}</code></dd>@endif
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent
                     by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
-            <dt>Client version</dt><dd>@if(node.details().clientVersion() == null)<span
-                    class="muted">unknown</span>@else${node.details().clientVersion()}@endif</dd>
+            !{var version = node.details().clientVersion();}
+            <dt>Client version</dt><dd>@if(version == null)<span class="muted">unknown</span>@else${version}@endif</dd>
             @if(node.claim().isPresent())
             <dt>Reported leader</dt><dd data-testid="claim">
                 @template.part.claim(claim = node.claim().get())<span class="muted">,

@@ -79,8 +79,8 @@
             <li>
                 @if(event.isCallerUnverified())<span class="muted">claims to be</span>@endif
                 <a href="${event.path()}">${event.request().caller().isEmpty() ? "unknown" : caller}</a>
-                <span class="mono">${event.request().host()}</span>
-                <span class="muted">${Durations.ago(event.time(), model.now())}</span>
+                !{var ago = Durations.ago(event.time(), model.now());}
+                <span class="mono">${event.request().host()}</span> <span class="muted">${ago}</span>
                 @if(model.mayBlock(event))
                     <a href="${CertificateLinks.block(caller, event.request().certificate())}">Block certificate…</a>
                 @endif

@@ -45,8 +45,8 @@ ${directory} rollcall node list --credentials ${directory}</pre></div>
             The steps follow the node that enrolled last.@endif</p>
         @template.connect.steps(steps = model.steps(), now = model.now())
         @if(model.isComplete() && JoinTokenModel.enrollsNodes(token))
-            <p><a id="connected" href="/namespaces/${namespace}/nodes/${token.lastEnrolled().name()}">Node
-                    ${token.lastEnrolled().name()} is connected</a></p>
+            !{var node = token.lastEnrolled().name();}
+            <p><a id="connected" href="/namespaces/${namespace}/nodes/${node}">Node ${node} is connected</a></p>
         @elseif(token.uses() == 0)
             <p class="small">This list updates automatically. Some failures appear only in the command's
                 output, such as an unreachable gateway, a wrong host name or clock skew.

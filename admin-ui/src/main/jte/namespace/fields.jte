@@ -37,8 +37,8 @@
     @endif
 @endfor
 @if(!quotas.isEmpty())
-<details class="options" id="quota-settings"
-    open="${quotas.stream().anyMatch(form::isInUse) || form.quotas().stream().anyMatch(quota -> quota.isNearlyFull())}">
+!{var isNearlyFull = form.quotas().stream().anyMatch(quota -> quota.isNearlyFull());}
+<details class="options" id="quota-settings" open="${isNearlyFull || quotas.stream().anyMatch(form::isInUse)}">
     <summary>Quotas</summary>
     @for(var key : quotas)@template.namespace.setting(form = form, key = key)@endfor
 </details>

@@ -6,8 +6,8 @@
     @if(form.refusal().isEmpty())<p id="saved" role="status">The settings were saved.${model.delay()}</p>@else
     <p class="refusal" role="alert">${form.refusal()}</p>@endif
     @if(model.obstacle().isEmpty())
-    <p class="small">An empty field selects the default. A field is disabled if your role does not allow you to change
-        it.</p>
+    <p class="small">An empty field selects the default.
+        A field is disabled if your role does not allow you to change it.</p>
     @else
     <p data-testid="obstacle">${model.obstacle()}</p>
     @endif

@@ -10,8 +10,8 @@
         <ul class="event-list">
             @for(var row : differing.rows())
             <li>@template.part.ago(time = row.claim().at(), now = model.now())
-                <span><a href="/namespaces/${summary.name()}/nodes/${row.node()}">node ${row.node()}</a>
-                    reported @template.part.claim(claim = row.claim())</span></li>
+                <span><a href="/namespaces/${summary.name()}/nodes/${row.node()}"
+                    >node ${row.node()}</a> reported @template.part.claim(claim = row.claim())</span></li>
             @endfor
         </ul>
         @if(differing.more() > 0)

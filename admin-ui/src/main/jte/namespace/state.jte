@@ -37,8 +37,8 @@
     <p data-testid="members">
         @if(showsCounts)@template.part.counts(counts = summary.cluster()::count)@endif
         @if(unregistered > 0)
-            <a class="small" id="show-offline" href="?state=offline">${Formats.number(unregistered)}
-                offline and not counted</a>
+            <a class="small" id="show-offline"
+                href="?state=offline">${Formats.number(unregistered)} offline and not counted</a>
         @endif
         @if(model.nodes().count(State.OUTDATED) > 0)
             <a class="small" id="show-outdated"

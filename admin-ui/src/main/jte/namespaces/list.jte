@@ -32,8 +32,9 @@
     @endif
 </section>
 <div class="pager">
-    <p class="small num" data-testid="found">@if(model.found() > 0)${Formats.number(model.first())} to
-        ${Formats.number(model.first() + model.rows().size() - 1)} of ${Formats.number(model.found())}@endif</p>
+    !{var range = Formats.number(model.first()) + " to " + Formats.number(model.first() + model.rows().size() - 1);}
+    <p class="small num" data-testid="found">@if(model.found() > 0)${range} of ${Formats.number(model.found())}@endif
+    </p>
     @if(model.pages() > 1)
     <nav aria-label="Pagination">
         @if(query.page() > 1)

@@ -5,8 +5,8 @@
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-leaders" data-testid="leaders">
     <div class="leaders-head">
-        <h2 id="h-leaders">Leader history, last
-            ${model.axis().length().toMinutes() == 60 ? "hour" : Durations.describe(model.axis().length())}</h2>
+        !{var length = model.axis().length();}
+        <h2 id="h-leaders">Leader history, last ${length.toMinutes() == 60 ? "hour" : Durations.describe(length)}</h2>
         <p class="small num">Each bar is one leader and its
             @template.part.word(word = "term", id = "term", content = @`term`), from
             ${Formats.timeOfDay(model.axis().start())} to ${Formats.timeOfDay(model.axis().end())} UTC</p>

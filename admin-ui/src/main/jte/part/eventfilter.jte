@@ -38,4 +38,5 @@
     @endif
     <a class="button copy" id="export" href="${model.exportPath()}" download="events.json">Export</a>
 </div>
+<p class="refusal" id="filter-error" role="alert" hidden></p>
 <p class="small" id="export-status" role="status" data-preserve></p>

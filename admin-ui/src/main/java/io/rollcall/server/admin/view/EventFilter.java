@@ -67,6 +67,11 @@ public record EventFilter(
         return new EventFilter(namespace, kinds, hasUpdates, node, epoch, reason, text, other);
     }
 
+    /** Returns whether the filter may select only some of a namespace's changes of state. */
+    boolean isNarrowed() {
+        return node.isPresent() || !text.isEmpty();
+    }
+
     /** Tests everything but the kinds and the period, which {@link EventQuery} combines with its view and its cursor. */
     boolean matchesContentOf(GatewayEvent event) {
         return (namespace.isEmpty() || namespace.get().equals(event.id().namespace()))

@@ -84,7 +84,10 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Coverage cove
             GatewayEvent event = events.get(i);
             List<?> key = key(event, Optional.ofNullable(epochs.get(event.id())));
             List<GatewayEvent> row = oldestRows.get(key);
-            if (row == null || !mayContinue(row, events.get(i - 1), event.time())) {
+            // Two changes that are adjacent in a narrowed list may have had others between them.
+            if (row == null
+                    || (event.isChangeOfState() && query.filter().isNarrowed())
+                    || !mayContinue(row, events.get(i - 1), event.time())) {
                 if (rows.size() == query.limit()) {
                     // The event that does not fit is no repeat of the last one, but later ones may repeat other rows.
                     Coverage all = page.coverage();
@@ -138,6 +141,7 @@ public record FoldedEvents(List<Row> rows, Optional<EventId> next, Coverage cove
                 event.namespace(),
                 event.source().isOfDeletedNamespace(),
                 event.summary(),
+                event.isUpdate(),
                 event.details().nodes(),
                 event.request().caller(),
                 event.request().host(),

@@ -37,7 +37,7 @@ function show(state, text) {
 
 function showState() {
   if (document.hidden) show('held', 'Paused while hidden');
-  else if (disconnectedAt && !(streaming && paused)) show('lost', `Disconnected since ${clock(disconnectedAt)}`);
+  else if (disconnectedAt && !(streaming && (paused || hasSearched()))) show('lost', `Disconnected since ${clock(disconnectedAt)}`);
   else if (paused) show('paused', 'Paused');
   else if (hasSearched()) show('held', 'Paused for a long search');
   else if (selecting()) show('held', 'Paused while text is selected');
@@ -115,11 +115,21 @@ async function refresh() {
   if (refreshPending) refresh();
 }
 
+// Shows the message of an error page next to the filter that has caused it.
+function showFilterError(html) {
+  const page = document.createElement('template');
+  page.innerHTML = html;
+  const message = page.content.querySelector('[data-testid="error"] p')?.textContent ?? '';
+  const place = document.getElementById('filter-error');
+  if (place) Object.assign(place, { textContent: message, hidden: !message });
+}
+
 // Shows the response to a refresh. Returns false if the page could not be updated.
 function apply(response, html) {
   const { status, headers } = response;
   const isFromGateway = headers.has('Rollcall-Refresh');
   invalidFilter = isFromGateway && status === 400;
+  if (invalidFilter || response.ok) showFilterError(invalidFilter ? html : '');
   if (invalidFilter) return true;
   if (isFromGateway && response.ok) {
     const refocus = replaceParts(html);

@@ -39,7 +39,7 @@ async function search() {
       const response = await get(end.querySelector('#older').href, { 'Rollcall-Refresh': 'true' });
       const page = document.createElement('template');
       page.innerHTML = await response.text();
-      if (!end.isConnected) return;
+      if (!end.isConnected || !end.dataset.searched) return;
       append(page.content, end);
     } catch (error) {
       progress.append(` The search has stopped, because ${error.message}. Select Older to continue.`);
@@ -87,6 +87,14 @@ addEventListener('click', (event) => {
   if (!link || !document.getElementById('export-status')) return;
   event.preventDefault();
   if (!isExporting && event.detail < 2) exportAll(link);
+});
+// A new filter ends the search, and the list's conclusion no longer holds until the gateway has responded.
+document.addEventListener('filtered', () => {
+  const end = document.getElementById('event-end');
+  if (!end) return;
+  delete end.dataset.searched;
+  end.replaceChildren();
+  end.closest('[data-hash]').dataset.hash = 'outdated';
 });
 document.addEventListener('refreshed', search);
 search();

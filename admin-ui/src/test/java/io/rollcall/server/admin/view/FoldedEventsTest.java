@@ -98,6 +98,14 @@ class FoldedEventsTest {
     }
 
     @Test
+    void changesOfState_areNotFolded_ifAFilterHidesWhatHappenedBetweenThem() {
+        List.of("1", "3", "1").forEach(leader -> add(0, leader, 1, null, false));
+
+        assertThat(fold(EventQuery.newest(9, EventFilter.ALL.withText("1"))).rows())
+                .hasSize(2);
+    }
+
+    @Test
     void refusalsThatAlternate_areFolded_butNotWithAnEarlierIncident() {
         for (int minute = 0; minute < 18; minute++) {
             add(minute, minute % 2 == 0 ? "expired" : "forged");

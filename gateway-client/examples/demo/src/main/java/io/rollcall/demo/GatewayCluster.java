@@ -87,7 +87,7 @@ final class GatewayCluster implements Gateways {
 
     @Override
     public int supervise() throws InterruptedException {
-        // The first gateway starts with all namespaces, and may pass them on when the two balance their slots.
+        // The first gateway starts with all namespaces, and may hand some over when the two balance their slots.
         Gateway advised = null;
         while (first.process().isAlive() && second.process().isAlive()) {
             Gateway owner = ownedBy(second) == NAMESPACES ? second : first;

@@ -396,7 +396,9 @@ public final class GatewayFixture implements AutoCloseable {
             Node node = nodes.state().node(NodeId.of(id)).orElseThrow();
             NodeDetails details = new NodeDetails(
                     node.details().host(), node.details().port(), List.of(), Map.of("step", "r" + node.revision()));
-            nodes.submit(Registrations.command(id, node.session().incarnation().number(), details))
+            RegisterNode.Intent intent =
+                    new RegisterNode.Intent(node.session().incarnation().number(), 0, node.role(), false, false);
+            nodes.submit(new RegisterNode(node.id(), details, intent, Registrations.SETTINGS, Instant.now()))
                     .join();
         }
     }

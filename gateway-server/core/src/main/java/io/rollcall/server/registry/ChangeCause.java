@@ -9,8 +9,9 @@ import java.util.Arrays;
 public enum ChangeCause {
     /** A node has begun a session. */
     REGISTRATION("RegisterNode"),
-    /** A session has registered again with another address or explanation, or in a new epoch. */
+    /** A session has registered again with another explanation, or in a new epoch. */
     REPEATED_REGISTRATION("RegisterNode"),
+    ADDRESS_CHANGE("RegisterNode"),
     /** A suspected session has registered again. */
     RESUMED_REGISTRATION("RegisterNode"),
     /** An active session has changed nothing but its metadata or capabilities. */

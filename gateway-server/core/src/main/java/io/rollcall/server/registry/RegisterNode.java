@@ -67,9 +67,10 @@ public record RegisterNode(NodeId id, NodeDetails details, Intent intent, Settin
             return cause();
         } else if (node.status() != NodeStatus.ACTIVE) {
             return ChangeCause.RESUMED_REGISTRATION;
+        } else if (!node.details().address().equals(details.address())) {
+            return ChangeCause.ADDRESS_CHANGE;
         }
         boolean isRoutine = node.epoch() == before.bootstrap().epoch()
-                && node.details().address().equals(details.address())
                 && node.details().explanation().equals(details.explanation());
         return isRoutine ? ChangeCause.METADATA_UPDATE : ChangeCause.REPEATED_REGISTRATION;
     }

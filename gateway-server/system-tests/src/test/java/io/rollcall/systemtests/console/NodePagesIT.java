@@ -182,11 +182,14 @@ class NodePagesIT extends ChromiumIT {
         assertThat(repeats.locator("a").nth(2)).isVisible();
         assertThat(page).hasURL(url(path));
 
+        page.getByLabel("To: time of day").fill("4:23");
+        assertThat(page.locator("#filter-error")).containsText("expected: a date");
         page.getByLabel("To (UTC)").fill("2001-01-02");
         assertThat(page.locator("main")).containsText("No events match this filter");
         page.getByText("Clear times").click();
         assertThat(repeats).containsText("3 times since");
-        assertThat(BROWSER.errors()).isEmpty();
+        assertThat(page.locator("#filter-error")).isHidden();
+        assertThat(BROWSER.errors()).allMatch(error -> error.contains("400"));
     }
 
     @Test

@@ -39,6 +39,7 @@ class LintScriptIT {
         for (String program : List.of("mvn", "shellcheck", "mypy", "ruff", "actionlint")) {
             fake("bin/" + program, "true");
         }
+        fake("bin/grep", "false");
         fake("bin/node", "echo 26");
         fake(ESLINT, "true");
         Files.createDirectories(root.resolve("gateway-client/python"));

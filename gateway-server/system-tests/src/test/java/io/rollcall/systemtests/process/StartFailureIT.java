@@ -263,7 +263,7 @@ class StartFailureIT {
                     .singleElement()
                     .asString()
                     .startsWith(
-                            "rollcall-gateway audit verify: unexpected java.lang.NoClassDefFoundError: com/fasterxml/jackson/");
+                            "rollcall-gateway audit verify: unexpected java.lang.NoClassDefFoundError: tools/jackson/");
         }
     }
 }

@@ -79,14 +79,17 @@ final class ChangeDescriber {
     }
 
     /**
-     * Returns the epoch of the changes. If they span two epochs, this is the later one, unless a node's failure has
-     * ended the earlier one. That failure must be listed with the run that it ended.
+     * Returns the epoch of the changes. If they span two epochs, this is the later one, unless a node's failure or
+     * a reset has ended the earlier one. That event must be listed with the run that it ended.
      */
     private Optional<EpochMark> epoch() {
         DescribedChange deciding =
                 changes.stream().filter(DescribedChange::hasFailed).findFirst().orElse(changes.getLast());
         if (!(deciding.fields().get("epoch") instanceof Number epoch)) {
             return Optional.empty();
+        }
+        if (deciding.cause() == ChangeCause.RESET && !deciding.fields().containsKey("node")) {
+            return Optional.of(new EpochMark(Math.max(1, epoch.longValue() - 1), Optional.empty(), false));
         }
         List<DescribedChange> inEpoch = changes.stream()
                 .filter(change -> epoch.equals(change.fields().get("epoch")))

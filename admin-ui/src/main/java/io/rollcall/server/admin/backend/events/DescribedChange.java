@@ -14,6 +14,7 @@ import java.util.Set;
  * @param fields the change in the form of {@code ChangeFields}
  */
 record DescribedChange(ChangeCause cause, Map<?, ?> fields) {
+    private static final String CLEARED = "had its leader and term cleared";
     private static final String DROPPED = "was dropped and had to register again";
 
     /** The causes that show a node as failed or suspected only because it already was. */
@@ -55,11 +56,13 @@ record DescribedChange(ChangeCause cause, Map<?, ?> fields) {
             case REGISTRATION -> session(registration()).or(this::listedMembers);
             case REPEATED_REGISTRATION, METADATA_UPDATE, LAST_UPDATE ->
                 session("updated its registration").or(this::listedMembers);
+            case ADDRESS_CHANGE ->
+                session("changed its address to " + fields.get("address")).or(this::listedMembers);
             case RESUMED_REGISTRATION ->
                 session("updated its registration and was no longer suspected").or(this::listedMembers);
             case READY_REPORT -> session(has("unready") ? "became unready" : "became ready");
-            case LEADER_WITHDRAWAL -> leadership(withoutLeader() + " (the leader stepped down)");
-            case LEADER_CLEARED -> leadership("had its leader and term cleared");
+            case LEADER_WITHDRAWAL -> about("former_leader", "stepped down as the leader" + inTerm());
+            case LEADER_CLEARED -> leadership(CLEARED);
             case CONFLICT_ENDED -> about("leader", "remained the leader when the conflict ended");
             case REMOVAL -> session(hasFailed() ? reportedFailure() : "was removed");
             case DEREGISTRATION -> session("was deregistered");
@@ -69,7 +72,11 @@ record DescribedChange(ChangeCause cause, Map<?, ?> fields) {
             case REVOCATION -> session("was revoked");
             case STOPPED_NODE_REMOVAL -> about("node", "was removed from the cluster");
             case EXIT_REPORT -> session(hasFailed() ? reportedFailure() : "exited");
-            case KILL_REPORT -> session("was found to have been killed");
+            case KILL_REPORT ->
+                session(
+                        hasFailed()
+                                ? "was found to have been killed"
+                                : "had an earlier process that ended without a report");
             case TIMING_CHANGE -> session("got a new heartbeat interval or timeout");
             case SUCCESSION -> about("node", has("has_successor") ? "was replaced" : "took over from a failed node");
             case LATER_RUN -> about("node", "stopped counting as missing, because a later run had finished");
@@ -124,6 +131,8 @@ record DescribedChange(ChangeCause cause, Map<?, ?> fields) {
             return ofNode(wasDropped() ? DROPPED : newStatus());
         } else if (has("conflict_with")) {
             return Clause.ofNode(fields.get("conflict_with"), "was reported as a second leader" + inTerm());
+        } else if (has("cleared")) {
+            return Clause.ofCluster(CLEARED);
         } else if (has("term")) {
             return about("leader", "became the leader" + inTerm()).orElse(Clause.ofCluster(withoutLeader()));
         } else if (isConfirmed()) {

@@ -35,6 +35,7 @@ sealed interface ReplicatedEvent {
         private static final Set<ChangeCause> REGISTRATIONS = EnumSet.of(
                 ChangeCause.REGISTRATION,
                 ChangeCause.REPEATED_REGISTRATION,
+                ChangeCause.ADDRESS_CHANGE,
                 ChangeCause.RESUMED_REGISTRATION,
                 ChangeCause.METADATA_UPDATE);
 

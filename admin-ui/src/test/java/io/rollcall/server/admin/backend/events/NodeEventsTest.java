@@ -17,12 +17,14 @@ import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.ReportReady;
+import io.rollcall.server.registry.WithdrawLeader;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditTrailFixture;
 import io.rollcall.server.testing.FakeRegistryStore;
@@ -146,6 +148,19 @@ class NodeEventsTest extends AuditTrailFixture {
                 .containsOnly(List.of("Node 2 became the leader in term 5", "Node 2 registered"));
         assertThat(List.of(logged(3), replicated(3)))
                 .containsOnly(List.of("Node 3 was reported as a second leader in term 5", "Node 3 registered"));
+    }
+
+    @Test
+    void aNewAddress_andAStepDown_areNamed() throws IOException {
+        submit(Registrations.command(1, 1, new NodeDetails("10.9.9.9", 5000, List.of(), Map.of())));
+        submit(new WithdrawLeader(NodeId.of(1), 1, 1, clock.instant()));
+
+        for (List<String> events : List.of(logged(1), replicated(1))) {
+            assertThat(events)
+                    .startsWith(
+                            "Node 1 stepped down as the leader in term 1",
+                            "Node 1 changed its address to 10.9.9.9:5000");
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.ChangeCause;
 import io.rollcall.server.registry.Departure;
 import io.rollcall.server.registry.LaterEpoch;
 import io.rollcall.server.registry.LogEntry;
@@ -13,9 +14,11 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Precautions;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.registry.leader.LeaderRegister;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ChangeFields {
+    /** The causes that open an epoch, which clears the term even if the leader has gone long before. */
+    private static final Set<ChangeCause> OPEN_EPOCHS =
+            EnumSet.of(ChangeCause.REGISTRATION, ChangeCause.EPOCH_REQUEST, ChangeCause.RESET, ChangeCause.RECOVERY);
+
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
     private ChangeFields() {}
@@ -43,7 +50,7 @@ public final class ChangeFields {
                 fields.put("node", it.node().value());
                 fields.put("status", "removed");
             }
-            case Change.LeaderChanged it -> fields.leader(it.leader());
+            case Change.LeaderChanged it -> fields.leader(it.leader(), entry.cause());
             case Change.BootstrapChanged it -> fields.bootstrap(it.bootstrap());
         }
         change.ended().ifPresent(fields::ended);
@@ -61,13 +68,18 @@ public final class ChangeFields {
         put("leader_ineligible", node.role().isLeaderEligible() ? null : true);
     }
 
-    private void leader(LeaderRegister leader) {
+    private void leader(LeaderRegister leader, ChangeCause cause) {
         put("term", leader.term());
         Session current = leader.leader();
         put("leader", current == null ? null : current.node().value());
         put("leader_incarnation", current == null ? null : number(current.incarnation()));
         NodeId claimant = leader.conflict() == null ? null : leader.conflict().claimant();
         put("conflict_with", claimant == null ? null : claimant.value());
+        // An earlier release's entry must keep the fields of its audit record, by which the console recognizes it.
+        NodeId elected = leader.elected();
+        boolean isEmpty = current == null && elected == null && leader.term() == 0;
+        put("cleared", isEmpty && OPEN_EPOCHS.contains(cause) ? true : null);
+        put("former_leader", elected != null && cause == ChangeCause.LEADER_WITHDRAWAL ? elected.value() : null);
     }
 
     private void bootstrap(Bootstrap bootstrap) {
