@@ -1,6 +1,7 @@
 @import io.rollcall.server.admin.view.EventPage.Stop
 @import io.rollcall.server.admin.event.EventsModel
 @import io.rollcall.server.admin.web.Formats
+@import io.rollcall.server.base.logging.GatewayLog
 @param EventsModel model
 !{var filter = model.query().filter();}
 !{var rows = model.page().rows();}
@@ -28,7 +29,8 @@
     @if(filter.period().isReversed())
         <p class="refusal" role="alert">The period ends before it starts. Correct one of its times.</p>
     @elseif(coverage.stop() == Stop.UNREADABLE)
-        <p class="refusal" role="alert">The audit log cannot be read. The gateway's log gives the reason.</p>
+        <p class="refusal" role="alert">The audit log cannot be read. For the cause, read
+            @template.part.advice(text = GatewayLog.LOCATION).</p>
     @elseif(coverage.stop() == Stop.SCAN_LIMIT)
         <p class="muted" data-searching="${model.query().limit()}">Searched back to
             ${Formats.timestamp(coverage.since().get())} so far.</p>

@@ -30,8 +30,8 @@
         @endfor
         @else
         <h2 id="h-use">2. Use the credentials in the same shell</h2>
-        <div class="program"><pre tabindex="0">rollcall enroll --credentials
-${directory} rollcall node list --credentials ${directory}</pre></div>
+        <div class="program"><pre tabindex="0">rollcall enroll --credentials ${directory}
+rollcall node list --credentials ${directory}</pre></div>
         @endif
         <p class="small">Any other program reads <code>cert.pem</code>, <code>key.pem</code>, <code>token.jwt</code> and
             <code>ca.pem</code> from a directory, while <code>rollcall enroll --credentials ${directory} --keep</code>

@@ -44,7 +44,8 @@ class ArchitectureTest {
                     "io.rollcall.cli..",
                     "io.rollcall.process",
                     "picocli..",
-                    "com.fasterxml.jackson..",
+                    "com.fasterxml.jackson.annotation..",
+                    "tools.jackson..",
                     "org.jspecify..");
 
     @ArchTest

@@ -17,6 +17,7 @@ import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.admin.web.Parameters;
 import io.rollcall.server.admin.web.json.JsonLists;
+import io.rollcall.server.base.logging.GatewayLog;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,8 @@ public final class EventApi {
     private static EventList envelope(
             EventPage.Coverage coverage, Optional<EventId> next, List<?> events, @Nullable String head) {
         if (coverage.stop() == EventPage.Stop.UNREADABLE) {
-            throw new ServiceUnavailableResponse("The audit log cannot be read. The gateway's log gives the reason.");
+            throw new ServiceUnavailableResponse(
+                    "The audit log cannot be read. For the cause, read " + GatewayLog.LOCATION + ".");
         }
         return new EventList(
                 coverage.since().orElse(null),

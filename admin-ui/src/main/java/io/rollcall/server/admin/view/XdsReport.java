@@ -3,34 +3,17 @@ package io.rollcall.server.admin.view;
 import io.rollcall.admin.NamespaceTypes.ExcludedNode;
 import io.rollcall.admin.NamespaceTypes.Xds;
 import io.rollcall.admin.NamespaceTypes.XdsNack;
-import io.rollcall.server.admin.web.Formats;
 import io.rollcall.server.api.xds.XdsStatus;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.Caller.OperatorCaller;
 import io.rollcall.server.base.identity.Caller.ReaderCaller;
 import io.rollcall.server.store.audit.Nack;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a namespace's xDS clients for the pages and the API. */
 public final class XdsReport {
-    private static final int MAX_LISTED = 8;
-
     private XdsReport() {}
-
-    public static String summary(Xds xds) {
-        int more = xds.excludedNodes().size() - MAX_LISTED;
-        String excluded = xds.excludedNodes().stream()
-                .limit(MAX_LISTED)
-                .map(node -> "node " + node.nodeId() + " (" + node.reason() + ")")
-                .collect(Collectors.joining(", "));
-        return Formats.count(xds.streams(), "xDS stream", "xDS streams") + " open."
-                + (excluded.isEmpty()
-                        ? ""
-                        : " Excluded from xDS: " + excluded
-                                + (more > 0 ? " and " + Formats.number(more) + " more." : "."));
-    }
 
     public static Xds of(XdsStatus status) {
         return new Xds(

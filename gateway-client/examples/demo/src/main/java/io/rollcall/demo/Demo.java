@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 /** The program behind {@code scripts/run --demo}. It runs gateways and two clusters until it is stopped. */
 public final class Demo implements Callable<Integer> {
-    @Option(names = "--programs", required = true, description = "Directory with rollcall-gateway and rollcall.")
+    @Option(names = "--programs", required = true, description = "Directory with the two launchers.")
     private Path programs = Path.of("");
 
     @Option(names = "--certs", required = true, description = "Directory of the development certificates.")
