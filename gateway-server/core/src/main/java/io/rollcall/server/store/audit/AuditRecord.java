@@ -35,7 +35,8 @@ import tools.jackson.databind.JsonNode;
 record AuditRecord(long seq, String chain, String time, String event, String prev, String hash, String text) {
     private static final Pattern START = Pattern.compile(
             "\\{\"seq\":(\\d{1,18}),\"chain\":\"([\\w-]+)\",\"time\":\"([\\dTZ:.-]{24})\",\"event\":\"([a-z-]+)\"");
-    private static final Pattern END = Pattern.compile(",\"prev\":\"([0-9a-f]{64})\",\"hash\":\"([0-9a-f]{64})\"}");
+    private static final Pattern END =
+            Pattern.compile(",\"prev\":\"(\\p{XDigit}{64})\",\"hash\":\"(\\p{XDigit}{64})\"}");
     private static final int HASH_MEMBER_LENGTH = ",\"hash\":\"\"}".length() + ChainHead.HASH_LENGTH;
     private static final int END_LENGTH = ",\"prev\":\"\"".length() + ChainHead.HASH_LENGTH + HASH_MEMBER_LENGTH;
 
