@@ -78,8 +78,12 @@ public final class ChangeFields {
         // An earlier release's entry must keep the fields of its audit record, by which the console recognizes it.
         NodeId elected = leader.elected();
         boolean isEmpty = current == null && elected == null && leader.term() == 0;
-        put("cleared", isEmpty && OPEN_EPOCHS.contains(cause) ? true : null);
-        put("former_leader", elected != null && cause == ChangeCause.LEADER_WITHDRAWAL ? elected.value() : null);
+        if (isEmpty && OPEN_EPOCHS.contains(cause)) {
+            put("cleared", true);
+        }
+        if (elected != null && cause == ChangeCause.LEADER_WITHDRAWAL) {
+            put("former_leader", elected.value());
+        }
     }
 
     private void bootstrap(Bootstrap bootstrap) {
