@@ -57,8 +57,8 @@ class ClusterDemoIT {
                     .until(stable(() -> script.lines().stream()
                             .filter(line -> line.matches("gateway-2 \\| .* owns \\d+ of 64 slots"))
                             .count()));
-            List<String> advice =
-                    script.lines().subList(lastAdviceIn(script.lines()), lastAdviceIn(script.lines()) + 2);
+            List<String> lines = List.copyOf(script.lines());
+            List<String> advice = lines.subList(lastAdviceIn(lines), lastAdviceIn(lines) + 2);
             String killed = advice.get(1).replaceFirst("That stops (.*), and .*", "$1");
             String survivor = killed.equals("gateway-1") ? "gateway-2" : "gateway-1";
             AuditLines log = new AuditLines(onlyFileIn(temporary).resolve(survivor));
